@@ -1584,7 +1584,7 @@ _takhin_options() {
       ;;
     ('recover')
       reply=(
-        '--lost:the nodes that may be given up, instead of typing them when asked'
+        '--lost:the nodes that may be excluded, instead of typing them when asked'
         '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'

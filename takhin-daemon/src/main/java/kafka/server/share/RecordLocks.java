@@ -143,7 +143,7 @@ public final class RecordLocks {
     }
 
     /**
-     * Gives up the records before an offset, which must be after the start offset. That includes locked ones: Kafka
+     * Archives the records before an offset, which must be after the start offset. That includes locked ones: Kafka
      * ignores their acknowledgements, and would keep the start offset where it is until the locks expire.
      */
     public void skipTo(long offset) {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
-/** The program of clusters that name none. Thread-safe. */
+/** Finds the takhin executable for clusters that don't specify one. Thread-safe. */
 final class DefaultProgram {
     /** The single executable file, which is all that the artifact takhin-program contains. */
     private static final String RESOURCE = "io/takhin/program/takhin";
@@ -17,8 +17,9 @@ final class DefaultProgram {
     private DefaultProgram() {}
 
     /**
-     * The system property, or else the artifact's file, which is deleted when this JVM ends, or else a name for the
-     * PATH.
+     * Returns the value of the system property {@code takhin.program} if it is set. Otherwise unpacks the executable of
+     * the artifact takhin-program to a file that is deleted when this JVM ends. Without the artifact, returns a name to
+     * look up on the PATH.
      */
     static synchronized String find() throws IOException {
         var named = System.getProperty("takhin.program", "");

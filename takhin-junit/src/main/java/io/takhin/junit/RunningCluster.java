@@ -33,10 +33,16 @@ final class RunningCluster implements AutoCloseable {
 
     private static final String JAVA_OPTIONS = "TAKHIN_JAVA_OPTS";
 
-    /** Variables of the launcher. All others with the prefix would configure the nodes, and are not inherited. */
+    /**
+     * The launcher's environment variables, which nodes inherit. All other {@code TAKHIN_} variables would configure
+     * the nodes, and are not inherited.
+     */
     private static final Set<String> INHERITED = Set.of(JAVA_OPTIONS, "TAKHIN_CACHE_DIR");
 
-    /** A node of a test ends before the optimizing compiler pays off, and starts with a third less CPU time without. */
+    /**
+     * Disables the optimizing compiler. A test's node ends before that compiler pays off, and starts with a third less
+     * CPU time without it.
+     */
     private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
 
     private static final long POLL_INTERVAL_MS = 20;
@@ -105,7 +111,10 @@ final class RunningCluster implements AutoCloseable {
         states.put(id, next);
     }
 
-    /** Waits until the running nodes have printed their ready line. A minority can't, and is not waited for. */
+    /**
+     * Waits until the running nodes have printed their ready line. Returns at once if they are no majority, because
+     * they can't become ready then.
+     */
     void awaitReady() throws IOException, InterruptedException {
         for (int id : hasQuorum() ? nodes(State.RUNNING) : List.<Integer>of()) {
             // The JVM can print lines too. Only the ready line has the admin port.
@@ -126,7 +135,7 @@ final class RunningCluster implements AutoCloseable {
         admin(quorum().get(0)).createTopic(name, partitions, configs);
     }
 
-    /** Waits until all running nodes name the same one among them. */
+    /** Waits until all running nodes report the same running node as a partition's leader, and returns its id. */
     int leader(String topic, int partition) throws InterruptedException {
         var running = quorum();
         return await(running.get(0), "a leader of " + topic + "-" + partition, () -> {
@@ -215,7 +224,7 @@ final class RunningCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        // Nodes have no children, but a program that fails to start one can.
+        // Nodes have no child processes, but a program that fails to start a node may have some.
         var children = nodes.processes().values().stream()
                 .filter(Process::isAlive)
                 .flatMap(Process::descendants)

@@ -259,7 +259,7 @@ public final class TakhinCluster
         } catch (IOException e) {
             throw new IllegalStateException(e.getMessage() + cluster.logs(), e);
         } catch (InterruptedException e) {
-            // Before the interrupt is restored, because it would close the log files while they are read.
+            // The logs are read before the interrupt flag is restored, because an interrupt would close the log files.
             var failure = new IllegalStateException("interrupted" + cluster.logs(), e);
             Thread.currentThread().interrupt();
             throw failure;

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /**
  * The members of a Raft group.
  *
- * @param standbys the ids of the learners that are standbys: members whose vote the cluster has taken
+ * @param standbys the ids of the learners that are standbys: former voters that the cluster has demoted
  */
 public record RaftMembers(List<RaftMember> voters, List<RaftMember> learners, Set<Integer> standbys) {
 

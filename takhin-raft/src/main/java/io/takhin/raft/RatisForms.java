@@ -27,7 +27,7 @@ public final class RatisForms {
                 .build();
     }
 
-    /** The id of a member; made of the address if its node id is unknown. */
+    /** The peer id of a member; derived from its address if its node id is unknown. */
     public static RaftPeerId id(RaftMember member) {
         // With a node's own id, Ratis would remember a wrong address.
         return member.id() == RaftMember.UNKNOWN ? RaftPeerId.valueOf("at-" + member.address()) : id(member.id());
@@ -41,12 +41,12 @@ public final class RatisForms {
         return new RaftMember(nodeId(peer.getId()), peer.getAddress());
     }
 
-    /** The node id for a peer's id, {@link RaftMember#UNKNOWN} if that is made of an address. */
+    /** The node id for a peer id; {@link RaftMember#UNKNOWN} if the peer id was derived from an address. */
     public static int nodeId(RaftPeerId id) {
         return nodeId(id.toString());
     }
 
-    /** The same for the text of a peer's id. */
+    /** The node id for a peer id in text form. */
     public static int nodeId(String id) {
         try {
             return id.startsWith("n")

@@ -43,7 +43,7 @@ record Bucket(
             switch (key) {
                 case "endpoint" -> endpoint = endpoint(value);
                 case "region" -> region = region(value);
-                // Without the value, which could be a password.
+                // The message omits the value, which could be a password.
                 default -> throw invalid("unknown parameter \"" + key + "\": expected endpoint or region");
             }
         }

@@ -33,7 +33,7 @@ final class BufferStream extends InputStream {
         return count;
     }
 
-    /** False at the end. */
+    /** Advances to a buffer with remaining bytes; returns false if there is none. */
     private boolean prepare() {
         while (!buffer.hasRemaining()) {
             if (!next.hasNext()) {

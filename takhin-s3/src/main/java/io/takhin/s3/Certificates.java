@@ -23,7 +23,8 @@ final class Certificates {
     private Certificates() {}
 
     /**
-     * Those in the file that AWS_CA_BUNDLE names, as for Amazon's other tools; empty for those of Java.
+     * Returns the CAs in the file that AWS_CA_BUNDLE names, as Amazon's other tools do. Empty if the variable is not
+     * set, so that Java's default CAs apply.
      *
      * @throws TakhinException with USAGE if the file is unreadable
      */
@@ -32,7 +33,7 @@ final class Certificates {
         return file == null || file.isEmpty() ? Optional.empty() : Optional.of(of(Path.of(file)));
     }
 
-    /** Those in a PEM file. */
+    /** Returns the CAs in a PEM file. */
     static TlsTrustManagersProvider of(Path file) {
         try (var in = Files.newInputStream(file)) {
             var trusted = KeyStore.getInstance(KeyStore.getDefaultType());

@@ -5,9 +5,9 @@ import java.time.Duration;
 /**
  * Limits of requests.
  *
- * @param idle until a server must accept a connection, and until it must send more of an answer
- * @param attempt for a single request
- * @param total with all repetitions
+ * @param idle the timeout for a server to accept a connection, and to send more of a response
+ * @param attempt the timeout of a single attempt
+ * @param total the timeout of a request including all retries
  * @param listed maximum number of objects in an answer, at most 1000
  */
 record Limits(Duration idle, Duration attempt, Duration total, int listed) {

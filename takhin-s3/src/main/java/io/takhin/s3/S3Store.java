@@ -120,7 +120,10 @@ final class S3Store implements ObjectStore {
         return page;
     }
 
-    /** One by one: not every server can delete several objects at once, or with the checksum that this client sends. */
+    /**
+     * Deletes the objects one by one: not every server can delete several objects at once, or accepts the checksum that
+     * this client sends.
+     */
     @Override
     public void delete(List<String> keys) throws IOException {
         for (var key : keys) {

@@ -22,7 +22,7 @@ final class AvroSize {
         new AvroSize().copied(schema);
     }
 
-    /** How many fields are copied to a place that contains this type. */
+    /** Counts the fields that Avro's reader copies to each place where this type is used. */
     private long copied(Schema schema) {
         switch (schema.getType()) {
             case RECORD -> {

@@ -6,7 +6,7 @@ import java.io.IOException;
 @FunctionalInterface
 interface PayloadFormat {
 
-    /** Always accepted, in characters. */
+    /** Decoded text of up to this many characters is accepted regardless of the payload's size. */
     int TEXT_MIN = 1_000_000;
 
     int TEXT_PER_BYTE = 200;
@@ -19,12 +19,15 @@ interface PayloadFormat {
      */
     String toJson(byte[] bytes, int offset, int length, long charsMax) throws IOException;
 
-    /** The maximum length of the text of a payload: names are only in the schema, and can have any length. */
+    /**
+     * Returns the maximum length of a payload's decoded text. A limit is needed because names are only in the schema,
+     * and can have any length.
+     */
     static long charsMax(int payloadBytes) {
         return Math.max(TEXT_MIN, (long) TEXT_PER_BYTE * payloadBytes);
     }
 
-    /** Limits a text while it is created. */
+    /** Throws if a text that is being built has exceeded {@code charsMax} characters. */
     static void checkLength(int chars, long charsMax) {
         if (chars > charsMax) {
             throw new IllegalArgumentException("its text is longer than " + charsMax + " characters");

@@ -58,7 +58,10 @@ final class Registry {
                 "version " + reference.version() + " of subject " + reference.subject());
     }
 
-    /** Only Protobuf schemas have a serialized form; registries ignore or refuse it for others. */
+    /**
+     * Fetches a schema. The serialized form is requested only for Protobuf; registries ignore or refuse that request
+     * for other types.
+     */
     private Schema schema(String path, String what) {
         var plain = get(path, what);
         var type = plain.path("schemaType").asText("AVRO");
@@ -80,7 +83,7 @@ final class Registry {
             var connection = (HttpURLConnection) uri.toURL().openConnection();
             connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
             connection.setReadTimeout(READ_TIMEOUT_MS);
-            // The login is for this address alone.
+            // Redirects are not followed, because the credentials are meant only for this address.
             connection.setInstanceFollowRedirects(false);
             connection.setRequestProperty("Accept", "application/vnd.schemaregistry.v1+json, application/json");
             if (login != null) {

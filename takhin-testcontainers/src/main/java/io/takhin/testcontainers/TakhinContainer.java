@@ -68,7 +68,8 @@ public final class TakhinContainer extends GenericContainer<TakhinContainer> {
     }
 
     /**
-     * The same for other containers in the network of {@code withNetwork}. Its host is the last network alias.
+     * The value of {@code bootstrap.servers} for other containers in the network of {@code withNetwork}. Its host is
+     * the last network alias.
      *
      * @throws IllegalStateException without a network
      */
@@ -82,7 +83,8 @@ public final class TakhinContainer extends GenericContainer<TakhinContainer> {
 
     @Override
     protected void configure() {
-        // Without a network the alias can't be resolved. It is random, too, so the container would never be reused.
+        // Without a network the alias can't be resolved. The alias is also random, so advertising it would prevent the
+        // container from being reused.
         if (getNetwork() != null) {
             withEnv("TAKHIN_KAFKA_LISTENERS_NETWORK_LISTEN", "0.0.0.0:" + NETWORK_PORT);
             withEnv("TAKHIN_KAFKA_LISTENERS_NETWORK_ADVERTISED", getNetworkBootstrapServers());

@@ -56,13 +56,13 @@ public final class FakeProvider implements AutoCloseable {
         server.start();
     }
 
-    /** Starts one without TLS. */
+    /** Starts a provider without TLS. */
     public static FakeProvider start() throws IOException {
         return new FakeProvider(
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0), "http");
     }
 
-    /** Starts one with TLS. */
+    /** Starts a provider with TLS. */
     public static FakeProvider start(SSLContext tls) throws IOException {
         var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
@@ -125,7 +125,10 @@ public final class FakeProvider implements AutoCloseable {
         return signed(keyId, "{\"alg\":\"RS256\",\"kid\":\"" + keyId + "\"}", claims);
     }
 
-    /** The same with any header. */
+    /**
+     * Returns a token with this header and these claims, signed with the key of this id, whether or not that key is
+     * published.
+     */
     public static String signed(String keyId, String header, String claims) {
         var content = encoded(header) + "." + encoded(claims);
         try {
@@ -163,12 +166,12 @@ public final class FakeProvider implements AutoCloseable {
         return published.stream().map(FakeProvider::webKey).collect(Collectors.joining(",", "{\"keys\":[", "]}"));
     }
 
-    /** A text as a part of a token. */
+    /** Encodes a text as a part of a token. */
     public static String encoded(String text) {
         return encoded(text.getBytes(UTF_8));
     }
 
-    /** Bytes as a part of a token. */
+    /** Encodes bytes as a part of a token. */
     public static String encoded(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
@@ -199,7 +202,7 @@ public final class FakeProvider implements AutoCloseable {
         }
     }
 
-    /** It is as strict as the API server of Kubernetes. */
+    /** Serves the key set, and checks the request's headers as strictly as the Kubernetes API server does. */
     private void keys(HttpExchange exchange) throws IOException {
         var headers = exchange.getRequestHeaders();
         if (!keysToken.isEmpty() && !("Bearer " + keysToken).equals(headers.getFirst("Authorization"))) {

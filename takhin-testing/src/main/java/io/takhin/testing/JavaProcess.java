@@ -26,8 +26,9 @@ public final class JavaProcess {
     private JavaProcess() {}
 
     /**
-     * Java with what {@code takhin serve} needs of the JDK, as sparing as several on one machine must be; then these
-     * options and the main class. Callers add its arguments.
+     * Returns a {@code java} command with the JDK access that {@code takhin serve} needs, and with settings that save
+     * resources, because several JVMs share one machine. The given options and the main class follow. Callers add the
+     * arguments of the main class.
      */
     public static List<String> command(String classPath, String main, List<String> options) {
         var command = new ArrayList<>(

@@ -34,7 +34,7 @@ final class S3Proxy {
     private final Object store;
     private final int port;
 
-    /** An answer. */
+    /** An HTTP response. */
     record Answer(int status, List<Map.Entry<String, String>> headers, byte[] body) {}
 
     private S3Proxy(Object store, int port) {
@@ -42,7 +42,7 @@ final class S3Proxy {
         this.port = port;
     }
 
-    /** The one of this process. */
+    /** Returns the S3Proxy instance of this process. */
     static synchronized S3Proxy running() {
         if (running == null) {
             running = start();
@@ -105,7 +105,7 @@ final class S3Proxy {
 
     /** Passes on a request unchanged, as its signature covers the path and headers. */
     Answer request(HttpExchange exchange, byte[] body) throws IOException {
-        // Version 1.0, for an answer that ends with the connection.
+        // HTTP/1.0 is used so that the response ends when the connection closes.
         var head = new StringBuilder(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " HTTP/1.0\r\n");
         exchange.getRequestHeaders().forEach((name, values) -> {
             if (!name.matches("(?i)connection|transfer-encoding|expect|content-length")) {

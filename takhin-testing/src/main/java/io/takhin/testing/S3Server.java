@@ -57,11 +57,11 @@ public final class S3Server implements AutoCloseable {
     private volatile Faults current = Faults.of(Set.of(), 0);
 
     /**
-     * The faults from a time on.
+     * The faults that are currently injected.
      *
      * @param left how many requests still fail
-     * @param stored the paths of objects that were stored since then
-     * @param end open until they end
+     * @param stored the paths of objects that were stored since the faults began
+     * @param end released when the faults end
      */
     private record Faults(Set<Fault> faults, AtomicInteger left, Set<String> stored, CountDownLatch end) {
 

@@ -16,7 +16,7 @@ public final class SmallDisks implements AutoCloseable {
 
     private final List<Path> directories = new ArrayList<>();
 
-    /** Mounts one with this many MiB on a directory; false if this user is not allowed to. */
+    /** Mounts a file system of this many MiB on a directory; returns false if this user is not allowed to. */
     public boolean mount(Path directory, int sizeMib) throws IOException {
         Files.createDirectories(directory);
         boolean mounted =
@@ -27,14 +27,14 @@ public final class SmallDisks implements AutoCloseable {
         return mounted;
     }
 
-    /** Fills all of them completely. */
+    /** Fills all mounted file systems completely. */
     public void fill() throws IOException {
         for (var directory : directories) {
             fill(directory, 0);
         }
     }
 
-    /** Fills one until fewer than this many bytes are free. */
+    /** Fills the file system of a directory until fewer than this many bytes are free. */
     public static void fill(Path directory, long freeBytes) throws IOException {
         var some = ByteBuffer.allocate(64 << 10);
         try (var file =
@@ -49,14 +49,14 @@ public final class SmallDisks implements AutoCloseable {
         }
     }
 
-    /** Frees space on all of them. */
+    /** Frees space on all mounted file systems. */
     public void empty() throws IOException {
         for (var directory : directories) {
             empty(directory);
         }
     }
 
-    /** Frees space on one. */
+    /** Frees space on the file system of a directory. */
     public static void empty(Path directory) throws IOException {
         Files.delete(directory.resolve(FILLER));
     }

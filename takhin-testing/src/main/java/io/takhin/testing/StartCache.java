@@ -31,9 +31,10 @@ public final class StartCache {
     public record ClassPath(String path, List<String> options) {}
 
     /**
-     * Making a cache costs as much as several starts, so the first starts do without unless there is one.
+     * Making a cache costs as much as several starts, so the first starts run without a cache unless one exists
+     * already.
      *
-     * @param startsWithout how many
+     * @param startsWithout the number of starts before a cache is made
      * @param program a command that takes the flags of {@code takhin serve}
      */
     public StartCache(int startsWithout, Function<ClassPath, List<String>> program) {
@@ -53,13 +54,13 @@ public final class StartCache {
                                 .max()
                                 .orElse(0));
             } catch (IOException missing) {
-                // Java ignores it as well.
+                // Java also ignores a missing class path entry.
             }
         }
         return Integer.toHexString(classPath.hashCode()) + "-" + newestMs;
     }
 
-    /** The class path of this build for one more start. */
+    /** Returns the class path and options for the next start of a node. Makes the cache if that is due. */
     public synchronized ClassPath next() {
         var path = directory.resolve("classpath");
         if (classPath.options.isEmpty() && (startsWithout-- <= 0 || Files.exists(path))) {
@@ -101,7 +102,10 @@ public final class StartCache {
         }
     }
 
-    /** Returns the class path of the cache: Java accepts only jars there. */
+    /**
+     * Makes the cache and returns its class path. Directories are packed into jars, because Java accepts only jars
+     * there.
+     */
     private String make() throws IOException {
         var jars = new ArrayList<String>();
         for (var entry : classPath.path.split(File.pathSeparator, -1)) {

@@ -53,7 +53,8 @@ public record SchemaCommand(Function<String, Optional<Description>> descriptions
     }
 
     /**
-     * The record format is the one document without a Java record, because records are written without an object each.
+     * Reads the schema of consumed records from a resource. It can't be derived from a Java record like the other
+     * schemas, because records are written without an object each.
      */
     private static byte[] recordSchema() throws IOException {
         try (var in = SchemaCommand.class.getResourceAsStream("record-schema.json")) {

@@ -49,7 +49,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
     /** A temporary archive that has not grown for this long belongs to a run that was killed. */
     private static final Duration PARTIAL_KEPT = Duration.ofHours(1);
 
-    /** The time for a small partition is mostly the latency of opening its log and of the store. */
+    /** Partitions are copied in parallel, because a small one mostly waits for its log to open and for the store. */
     private static final int THREADS = 6;
 
     private static final Argument<String> DESTINATION = Argument.one(
@@ -158,7 +158,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
             this.secret = secret;
             this.bar = new ProgressBar(invocation);
             this.cluster = new RemoteCluster(client, invocation.globals().timeout(), this::stored);
-            // Before anything is created: it fails without the permission.
+            // The cut fails without the required permission, so it is requested before anything is created.
             this.clusterId = cluster.cut().clusterId();
         }
 
@@ -177,7 +177,10 @@ public record BackupCreateCommand(Clients clients) implements Command {
             }
         }
 
-        /** Each run has its own temporary file, so that runs that overlap can't publish each other's. */
+        /**
+         * Writes the archive to a temporary file and renames it. Each run has its own temporary file, so that
+         * overlapping runs can't publish each other's archives.
+         */
         RestorePoint toArchive(Path file) throws IOException {
             deleteAbandoned(file);
             var partial = Files.createTempFile(
@@ -206,7 +209,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
                     }
                 }
             } catch (IOException e) {
-                // They may belong to another user, and only take space.
+                // Abandoned archives may belong to another user. Leaving them only costs disk space.
             }
         }
 

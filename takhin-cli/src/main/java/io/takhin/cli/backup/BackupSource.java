@@ -44,22 +44,22 @@ public final class BackupSource implements AutoCloseable {
             Completes.FILE,
             Values::text);
 
-    /** Which cluster. */
+    /** Selects the cluster. */
     public static final Option<Optional<String>> CLUSTER = Option.value(
             "--cluster-id", "ID", "the cluster that was backed up, if there are several at the URL", Values::text);
 
-    /** Which timeline. */
+    /** Selects the timeline. */
     public static final Option<Optional<String>> TIMELINE = Option.value(
             "--timeline", "ID", "the timeline, if a copy of the cluster has written to the same backup", Values::text);
 
-    /** The keys. */
+    /** The files with the keys of an encrypted backup. */
     public static final Option<List<Path>> KEY_FILE = Option.list(
             "--key-file",
             "FILE",
             "the key of an encrypted backup, as in backup.keyFile; repeat it for earlier keys",
             Path::of);
 
-    /** The time. */
+    /** Selects the newest restore point at or before a time. */
     public static final Option<Optional<Function<InstantSource, Long>>> TO = Option.value(
                     "--to",
                     "TIME",
@@ -107,7 +107,7 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /**
-     * The ids of the clusters that the options leave.
+     * The id of the cluster that the options name, or else the ids of all clusters in the backup.
      *
      * @throws TakhinException with NOT_FOUND if there is none
      */
@@ -228,9 +228,10 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /**
-     * Checks a restore point that was chosen as the last one with some content.
+     * Checks that no unreadable restore point follows the one that was chosen as the last with the given content.
      *
-     * @throws TakhinException with BAD_DATA if a later one is lost or damaged, unless an incomplete restore is allowed
+     * @throws TakhinException with BAD_DATA if a later one is lost or damaged, or the next one needs another key,
+     *     unless an incomplete restore is allowed
      */
     public void requireLast(Chosen chosen, RestorePoint point, String content) throws IOException {
         var loss = invocation.get(ALLOW_INCOMPLETE)
@@ -268,7 +269,7 @@ public final class BackupSource implements AutoCloseable {
         }
     }
 
-    /** Says what a restore has left out, and returns that. */
+    /** Prints a warning for each part that a restore has left out, and returns the descriptions of those parts. */
     public List<String> leftOut(BackupInput input) {
         var names = input.point().metadata().names();
         var lines = Stream.concat(

@@ -40,9 +40,10 @@ import java.util.concurrent.Executor;
 /**
  * One run of {@code backup create} into a store. Used by one thread.
  *
- * <p>No cluster checks such a backup later. So a run verifies what it reuses of an earlier run, and after its manifest
- * it lists everything that this names. If an object is missing, it deletes the manifest again and fails. An archive
- * can't be read back while it is written, and has neither earlier runs nor this check.
+ * <p>No cluster checks such a backup later. So a run verifies what it reuses of an earlier run, and after storing its
+ * manifest it checks by listing that the store has every object that the manifest names. If an object is missing, it
+ * deletes the manifest again and fails. An archive can't be read back while it is written, and has neither earlier runs
+ * nor this check.
  */
 final class OneOffBackup {
 
@@ -66,7 +67,7 @@ final class OneOffBackup {
     /**
      * The cluster, and how its records are stored.
      *
-     * @param retryTimeout for how long attempts are repeated that make no progress
+     * @param retryTimeout how long to keep retrying without progress
      */
     record Settings(
             String clusterId,
@@ -127,8 +128,9 @@ final class OneOffBackup {
     }
 
     /**
-     * Throws if the store has the cluster's continuous backup, or may have it. Any marker in a full copy shows its
-     * kind, so a damaged one, such as a run into a full store can leave, does not block later runs.
+     * Throws if the store has the cluster's continuous backup, or may have it. Any intact marker in a full copy shows
+     * whether that copy is continuous. So a damaged marker, which a run can leave in a full store, does not block later
+     * runs.
      */
     private static void refuseContinuous(Catalog catalog) {
         for (var writers : catalog.copies().values()) {
@@ -150,7 +152,10 @@ final class OneOffBackup {
         return new BackupReader(store, catalog, settings.secret.stream().toList(), settings.threads);
     }
 
-    /** Makes the new restore point name the one before, and record what was deleted between the two. */
+    /**
+     * Creates the gap log that links the new restore point to the previous one and records what was deleted between the
+     * two.
+     */
     private static GapLog gapsAfter(BackupReader reader) throws IOException {
         var gaps = new GapLog();
         var manifests = reader.catalog().manifests();
@@ -165,8 +170,8 @@ final class OneOffBackup {
     /**
      * Stores the restore point.
      *
-     * @throws TakhinException with STORAGE if the store has lost a part of it, with CONFLICT if a later run has ended
-     *     this one
+     * @throws TakhinException with STORAGE if the store has lost a part of it, with CONFLICT if a later run has
+     *     superseded this one
      */
     RestorePoint store() throws IOException {
         RestorePoint point;
@@ -189,7 +194,10 @@ final class OneOffBackup {
         return point;
     }
 
-    /** Moves, elections and deletions make partitions unavailable briefly. Each attempt keeps what is stored. */
+    /**
+     * Stores the restore point with retries, because moves, elections and deletions make partitions unavailable
+     * briefly. Each attempt reuses the objects that are already stored.
+     */
     private RestorePoint storeWithRetries() throws IOException {
         long leastPendingBytes = Long.MAX_VALUE;
         long waitedNanos = 0;
@@ -220,7 +228,9 @@ final class OneOffBackup {
         }
     }
 
-    /** Looks for a restore point as a restore would, and returns why that would fail. */
+    /**
+     * Looks up a restore point as a restore would, and returns the error with which that restore would fail, if any.
+     */
     private Optional<TakhinException> check(ManifestKey key) throws IOException {
         var reader = reader(Catalog.read(store, settings.clusterId));
         if (Reports.isSuperseded(reader.open(key.copy()), key.writer())) {
@@ -263,7 +273,8 @@ final class OneOffBackup {
      * point.
      *
      * <p>Such a run may still be running, so it is first marked as superseded, and the manifests are listed afterwards.
-     * It looks for that mark after its last manifest. So either its manifest is listed here, or it fails.
+     * Every run checks for that mark after storing its last manifest. So either this method sees the other run's
+     * manifest, or the other run fails.
      */
     void deleteLeftovers() throws IOException {
         for (var entry : before.copies().entrySet()) {
@@ -283,14 +294,17 @@ final class OneOffBackup {
                     garbage.add(object.key());
                 }
             });
-            if (!garbage.isEmpty() && removeNamed(copy, garbage)) {
+            if (!garbage.isEmpty() && removeReferencedKeys(copy, garbage)) {
                 store.delete(List.copyOf(garbage));
             }
         }
     }
 
-    /** Removes the keys that the manifests of a copy name from a set. Returns false if not all of them are known. */
-    private boolean removeNamed(FullCopy copy, Set<String> keys) throws IOException {
+    /**
+     * Removes from {@code keys} every object key that a manifest of the copy names. Returns false if a manifest or an
+     * index could not be read, so that {@code keys} may still contain objects in use.
+     */
+    private boolean removeReferencedKeys(FullCopy copy, Set<String> keys) throws IOException {
         var reader = reader(Catalog.read(store, settings.clusterId));
         var unread = new LinkedHashSet<>(reader.catalog().manifests());
         unread.removeIf(key -> !key.copy().equals(copy));

@@ -93,7 +93,7 @@ final class RemoteCluster implements ClusterSource {
         if (!large.contains(upload.partition())) {
             return copy(store, upload);
         }
-        // The uploads that hold the permits have deadlines.
+        // This wait is bounded, because the uploads that hold the permits have deadlines.
         largeUploads.acquireUninterruptibly();
         try {
             return copy(store, upload);
@@ -106,7 +106,8 @@ final class RemoteCluster implements ClusterSource {
         var topic = Objects.requireNonNull(topics.get(upload.partition().topicId()), "in the cut");
         int number = upload.partition().partition();
         var recoveries = topic.recoveriesOf(number);
-        // From one offset earlier, for the batch before. The stream fails if the topic or its log was replaced.
+        // Starts one offset earlier, to get the checksum of the preceding batch. The stream fails if the topic or its
+        // log was replaced.
         var range = new ConsumeMessage.Range(
                 topic.name(),
                 number,
@@ -180,7 +181,10 @@ final class RemoteCluster implements ClusterSource {
         return ByteBuffer.allocate(capacity).put(buffer.flip());
     }
 
-    /** Only a recovery gives offsets to other records. What was read stays valid after a move or a deletion. */
+    /**
+     * Returns the partitions that were recovered since the cut. Only a recovery reuses offsets for other records;
+     * records that were read stay valid after a move or a deletion.
+     */
     @Override
     public Set<PartitionId> replacedSince(Cut cut) {
         var now = topicsOf(client.call(AdminMethods.BACKUP_CUT, new Cut.Request(), left()));

@@ -59,7 +59,7 @@ final class RestoreWarnings {
         point.gaps().stream()
                 .filter(gap -> switch (gap.cause()) {
                     case ROLLED_BACK -> names.contains(gap.topic());
-                    // Nobody has announced the deletion, so a rollback may have removed the topic.
+                    // The deletion was not announced to the backup, so a rollback may have removed the topic.
                     case TOPIC_DELETED -> only.isEmpty();
                     case TRIMMED, UNKNOWN -> false;
                 })
@@ -88,7 +88,7 @@ final class RestoreWarnings {
         return warnings;
     }
 
-    /** Returns why the restore point that follows one can't be used; empty if there is none, or it is intact. */
+    /** Returns why the restore point after {@code point} can't be used; empty if there is none, or it is intact. */
     static Optional<String> lossAfter(BackupSource.Chosen chosen, RestorePoint point) throws IOException {
         var next = pointAfter(chosen, point).filter(key -> chosen.reader().canRead(key.copy()));
         if (next.isEmpty()) {
@@ -105,7 +105,7 @@ final class RestoreWarnings {
         }
     }
 
-    /** Says so if the restore point that follows one needs a key that was not given. */
+    /** Returns a message if the restore point after {@code point} needs a key that was not given. */
     static Optional<String> otherKeyAfter(BackupSource.Chosen chosen, RestorePoint point) {
         return pointAfter(chosen, point)
                 .filter(key -> !chosen.reader().canRead(key.copy()))
@@ -119,7 +119,10 @@ final class RestoreWarnings {
                 .findFirst();
     }
 
-    /** What the next restore point shows to have been written in between. */
+    /**
+     * Returns a warning about what was written between {@code point} and the next restore point, and so is not
+     * restored.
+     */
     private static Optional<String> missedUntil(
             BackupSource.Chosen chosen, RestorePoint point, ManifestKey nextKey, Optional<TopicDefinition> only)
             throws IOException {
@@ -160,11 +163,12 @@ final class RestoreWarnings {
     }
 
     /**
-     * The number of offsets that a topic got between two restore points. A recovery uses those again that it gives up.
+     * The number of offsets written to a topic between two restore points. Offsets that a recovery has discarded are
+     * added to the growth of the end offsets, because they are reused.
      */
     private static long added(RestorePoint point, RestorePoint next, TopicDefinition topic) {
         var saved = point.metadata();
-        long givenUp = next.gaps().stream()
+        long discarded = next.gaps().stream()
                 .filter(gap -> gap.untilMs() == next.key().timeMs()
                         && gap.cause() == Gap.Cause.ROLLED_BACK
                         && gap.topic().equals(topic.name()))
@@ -175,8 +179,8 @@ final class RestoreWarnings {
                 .sum();
         var growth = RestorePoint.partitionsOf(topic)
                 .mapToLong(id -> next.partition(id).end() - point.partition(id).end());
-        return givenUp > 0
-                ? Math.max(0, growth.sum() + givenUp)
+        return discarded > 0
+                ? Math.max(0, growth.sum() + discarded)
                 : growth.filter(count -> count > 0).sum();
     }
 }

@@ -16,11 +16,11 @@ final class Timelines {
     private Timelines() {}
 
     /**
-     * The timeline that is named, or the only one that can be meant.
+     * Returns the named timeline, or else the only one that matches.
      *
      * @param named the id of any writer that only one timeline has
      * @param toMs the time to restore, if there is one
-     * @throws TakhinException with NOT_FOUND if none has that id, with USAGE if several can be meant
+     * @throws TakhinException with NOT_FOUND if none has that id, with USAGE if the choice is ambiguous
      */
     static Timeline choose(List<Timeline> all, Optional<String> named, Optional<Long> toMs) {
         var candidates = all.stream()

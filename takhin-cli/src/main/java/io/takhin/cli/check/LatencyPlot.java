@@ -18,7 +18,7 @@ final class LatencyPlot {
 
     private LatencyPlot() {}
 
-    /** Counts by upper bound, without empty bounds at both ends. */
+    /** Counts the latencies by upper bound, omitting empty buckets at both ends. */
     static List<Bucket> buckets(Histogram us) {
         var buckets = new ArrayList<Bucket>();
         long counted = 0;

@@ -22,7 +22,7 @@ record Percentiles(
     /** No measurements. */
     static final Percentiles NONE = new Percentiles(0, 0, 0, 0, 0, 0, 0);
 
-    /** From a histogram in µs. */
+    /** Computes the percentiles of a histogram in µs. */
     static Percentiles of(Histogram us) {
         return us.getTotalCount() == 0
                 ? NONE
@@ -36,7 +36,7 @@ record Percentiles(
                         us.getMaxValue());
     }
 
-    /** On one line. */
+    /** Formats the percentiles on one line. */
     String text() {
         return count == 0
                 ? "nothing was measured"

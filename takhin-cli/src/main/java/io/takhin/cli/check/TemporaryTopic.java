@@ -51,12 +51,15 @@ final class TemporaryTopic implements AutoCloseable {
         }
     }
 
-    /** Whether it was deleted. */
+    /** Whether the topic was deleted. */
     boolean deleted() {
         return deleted;
     }
 
-    /** Deletes it, once, on a new connection, because the check's own may have failed. */
+    /**
+     * Deletes the topic unless it is already deleted. Uses a new connection, because the check's connection may have
+     * failed.
+     */
     @Override
     public void close() {
         if (deleted) {

@@ -24,7 +24,7 @@ public final class Connections {
         return new HttpAdminClient(endpoints(globals), Logins.of(globals).login());
     }
 
-    /** Creates a client of that cluster with this login instead of the stored one. */
+    /** Creates a client of the selected cluster with this login instead of the stored one. */
     public static AdminClient open(Globals globals, SavedLogin login) {
         return new HttpAdminClient(endpoints(globals), login(login));
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Credentials(@Nullable Supplier<String> tokens, String ca) {
 
-    /** Those of a stored login. */
+    /** The credentials of a stored login. */
     public static Credentials of(SavedLogin saved) {
         return new Credentials(saved.token().isEmpty() ? null : saved::token, saved.ca());
     }

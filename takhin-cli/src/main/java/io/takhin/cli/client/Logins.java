@@ -30,8 +30,8 @@ public final class Logins {
     private Logins() {}
 
     /**
-     * The token and the CA that commands use. Each is that of TAKHIN_TOKEN_FILE or TAKHIN_CA_FILE, or else that of the
-     * context, or else that of the stored login.
+     * The token and the CA that commands use. Each is taken from the first source that has it: TAKHIN_TOKEN_FILE or
+     * TAKHIN_CA_FILE, the context, the stored login.
      *
      * @throws TakhinException with USAGE if the CA's file can't be read
      */
@@ -62,7 +62,7 @@ public final class Logins {
         }
         var endpoints = Connections.endpoints(globals);
         var addresses = endpoints.stream().map(Endpoint::toString).toList();
-        // On this machine, different clusters take turns at an address: a trial, or the end of a tunnel.
+        // A local address can lead to different clusters over time, such as a trial cluster or the end of a tunnel.
         boolean local = endpoints.stream().allMatch(Logins::isOnThisMachine);
         var usable = all.stream()
                 .filter(entry -> local || !entry.login().ca().isEmpty())

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Records the names in replies for completion. A method whose reply has names must be listed in both places below. */
+/**
+ * Records the names in replies for completion. A method whose reply has names must be listed both in {@code METHODS}
+ * and in the switch of {@code see}.
+ */
 final class NameRecorder {
 
     private static final Set<String> METHODS = Set.of(

@@ -89,7 +89,7 @@ public final class ProtectedClient implements AdminClient {
                 .withHint("to change it, add --confirm-context " + isProtected.get());
     }
 
-    /** Requests that support a dry run have this member. */
+    /** Whether a request is a dry run. Requests that support one have a {@code dryRun} component. */
     private static boolean isDryRun(Record request) {
         return Boolean.TRUE.equals(RecordShape.member(request, "dryRun"));
     }

@@ -71,7 +71,7 @@ public final class RenewedToken implements Supplier<String> {
         return token;
     }
 
-    /** The token becomes part of a header. */
+    /** Checks that the token is safe to use in an HTTP header. */
     private static String checked(String token) {
         boolean valid = !token.isEmpty();
         for (int i = 0; i < token.length(); i++) {

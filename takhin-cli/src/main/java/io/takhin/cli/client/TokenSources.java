@@ -48,7 +48,8 @@ final class TokenSources {
         return SHARED.computeIfAbsent(
                 login,
                 _ -> new RenewedToken(
-                        () -> command.isEmpty() ? granted(login) : printed(command), System::currentTimeMillis));
+                        () -> command.isEmpty() ? granted(login) : runTokenCommand(command),
+                        System::currentTimeMillis));
     }
 
     /** The content of a file. */
@@ -86,8 +87,11 @@ final class TokenSources {
         }
     }
 
-    /** The command can write to the terminal, but can't read the standard input, which may have records. */
-    private static String printed(String command) {
+    /**
+     * Runs a shell command and returns its output. The command can write to the terminal, but can't read standard
+     * input, which may contain records.
+     */
+    private static String runTokenCommand(String command) {
         try {
             var process = new ProcessBuilder("/bin/sh", "-c", command)
                     .redirectInput(new File("/dev/null"))

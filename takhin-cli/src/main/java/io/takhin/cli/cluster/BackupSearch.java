@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds out what the continuous backup has of the records that one run of {@code recover} gives up. A failure is only a
- * warning.
+ * Finds out which of the records that one run of {@code recover} discards are in the continuous backup. A failed search
+ * is only a warning.
  */
 final class BackupSearch {
 
@@ -41,7 +41,7 @@ final class BackupSearch {
         return Optional.of(found).filter(reply -> !reply.url().isEmpty());
     }
 
-    /** Looks for the offsets in a plan. */
+    /** Before the recovery, searches the backup for the offsets that the plan and the salvages would discard. */
     void before(ClusterRecover.Plan plan, List<ClusterRecoverPartition.Reply> damaged) {
         var ends = plan.groups().stream()
                 .flatMap(group -> group.partitions().stream())
@@ -49,7 +49,10 @@ final class BackupSearch {
         search(Stream.concat(ends, offsets(damaged)), false);
     }
 
-    /** Lets the recovered cluster compare itself with the restore point, which also finds what no plan lists. */
+    /**
+     * After the recovery, lets the cluster compare itself with the restore point, which also finds losses that no plan
+     * lists.
+     */
     void after(List<ClusterRecoverPartition.Reply> salvaged) {
         search(offsets(salvaged), true);
     }
@@ -71,13 +74,13 @@ final class BackupSearch {
         }
     }
 
-    /** The line of a plan. */
+    /** Formats the search result as a line of the printed plan. */
     static String text(BackupFind.Reply reply) {
         var point = "backup: the restore point of " + Text.time(reply.timeMs()) + " has ";
         if (reply.topics().isEmpty()) {
             return point + "none of the listed records";
         }
-        return point + "records that are given up: "
+        return point + "records that are discarded: "
                 + reply.topics().stream()
                         .limit(TOPICS_SHOWN)
                         .map(topic -> Text.count(topic.offsets(), "offset") + " of " + topic.name()

@@ -20,7 +20,7 @@ sealed interface Condition {
     /** Whether the condition holds. */
     boolean holds(WatchUpdate state);
 
-    /** The part of the state it depends on. */
+    /** Describes the part of the state that the condition depends on. */
     String observed(WatchUpdate state);
 
     /** Topics whose state must be included. */
@@ -28,12 +28,15 @@ sealed interface Condition {
         return List.of();
     }
 
-    /** Whether it needs a leader with a confirmed majority. */
+    /** Whether the condition needs a leader with a confirmed majority. */
     default boolean provenLeader() {
         return false;
     }
 
-    /** The health problems that keep these conditions from holding. */
+    /**
+     * The health problems that block {@code in-sync} and {@code caught-up}: those that delay restarts, or are of an
+     * unknown kind.
+     */
     private static List<Health.Reason> problems(WatchUpdate state) {
         return state.health().reasons().stream()
                 .filter(reason -> reason.problem().map(Problem::delaysRestarts).orElse(true))
@@ -152,7 +155,9 @@ sealed interface Condition {
 
     /** A member is alive and has no lag. */
     record CaughtUp(String nodeId) implements Condition {
-        /** Whether a reason says nothing about a node that is alive and not named as lagging. */
+        /**
+         * Whether a health reason only concerns other nodes, given that this node is alive and not listed as lagging.
+         */
         private static boolean isOfOtherNodes(Health.Reason reason) {
             return reason.is(Problem.NODE_DOWN) || reason.is(Problem.UNDER_REPLICATED);
         }

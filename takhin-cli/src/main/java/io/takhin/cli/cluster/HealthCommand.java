@@ -86,7 +86,7 @@ public record HealthCommand(Clients clients) implements Command {
                     .problems();
             if (problems.stream()
                     .anyMatch(reason -> reason.is(Problem.DELETION_PAUSED) || reason.is(Problem.COPIES_KEPT))) {
-                invocation.confirm("Resume deleting, also the topics and replicas that the recovery has given up?");
+                invocation.confirm("Resume deleting, also the topics and replicas that the recovery has discarded?");
             }
             changed = acknowledge(invocation, new HealthAcknowledge.Request(delete ? true : null, null));
         }
@@ -113,7 +113,7 @@ public record HealthCommand(Clients clients) implements Command {
                 > 0;
     }
 
-    /** Shows the defaults that differ, and asks; false if there are none. */
+    /** Shows the topic defaults that differ, and asks for confirmation; false if none differ. */
     private boolean confirmDefaults(Invocation invocation) throws IOException, InterruptedException {
         var differences = clients.call(invocation, AdminMethods.HEALTH, new Health.Request()).problems().stream()
                 .filter(reason -> reason.is(Problem.DEFAULTS_MISMATCH))
@@ -127,7 +127,7 @@ public record HealthCommand(Clients clients) implements Command {
         return true;
     }
 
-    /** The result including the required tolerance. */
+    /** Returns the health with an additional error if the cluster tolerates fewer voter failures than required. */
     private static Health checked(Health health, Optional<Integer> toleranceMin) {
         int wanted = toleranceMin.orElse(0);
         if (health.tolerance() >= wanted) {

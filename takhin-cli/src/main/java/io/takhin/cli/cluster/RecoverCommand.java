@@ -37,7 +37,7 @@ public record RecoverCommand(Clients clients) implements Command {
     private static final Option<Optional<String>> LOST = Option.value(
                     "--lost",
                     "ID,...",
-                    "the nodes that may be given up, instead of typing them when asked",
+                    "the nodes that may be excluded, instead of typing them when asked",
                     Values::text)
             .completing(Completes.NODES);
 
@@ -47,7 +47,7 @@ public record RecoverCommand(Clients clients) implements Command {
     private static final View<Result> VIEW =
             View.of(result -> result.plan().lostNodes(), (result, _) -> layout(result));
 
-    @Doc("What was given up, or would be.")
+    @Doc("What was discarded, or would be.")
     public record Result(
             @Doc("Whether this was a dry run.") boolean dryRun,
 
@@ -73,7 +73,7 @@ public record RecoverCommand(Clients clients) implements Command {
                         + " this on one of them. It shows what is lost, asks once, and carries that out; it never"
                         + " loses more without asking again. If it is interrupted, run it again.")
                 .details("The lost nodes must be permanently down. If they are only disconnected, what their clients"
-                        + " write is lost. To give them up, type their ids when asked, or pass --lost; --yes is"
+                        + " write is lost. To exclude them, type their ids when asked, or pass --lost; --yes is"
                         + " not enough. The survivors restart if the metadata has lost its quorum. The default"
                         + " timeout is 10m. -o name prints the lost nodes.")
                 .arguments(TOPIC, PARTITION)

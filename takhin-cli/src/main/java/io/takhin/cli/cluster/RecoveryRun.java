@@ -27,7 +27,10 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
-/** One run of {@code recover}: repeats the request until the cluster works, and asks before each loss. */
+/**
+ * One run of {@code recover}: repeats the request until the cluster works, and asks for confirmation before each step
+ * that loses data.
+ */
 final class RecoveryRun {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(250);
@@ -36,7 +39,10 @@ final class RecoveryRun {
     /** How long a node may be unavailable before the first answer: an interrupted run may have restarted it. */
     private static final Duration FIRST_ANSWER_TIMEOUT = Duration.ofSeconds(20);
 
-    /** A salvage mostly waits for the next round of repairs on its nodes, which serves all requests. */
+    /**
+     * Salvages run in parallel, because each mostly waits for the next round of repairs on its nodes, and one round
+     * serves all requests.
+     */
     private static final int SALVAGES_AT_ONCE = 64;
 
     private static final String RESTORE_COPY = "takhin node restore-topic DIRECTORY TOPIC --as NAME";
@@ -51,7 +57,7 @@ final class RecoveryRun {
     /** The plan that was accepted last. */
     private Plan accepted = Plan.NONE;
 
-    /** All that was accepted, or in a dry run would have to be. */
+    /** The union of all plans that were accepted, or in a dry run would have to be. */
     private Plan shown = Plan.NONE;
 
     private final List<ClusterRecoverPartition.Reply> partitions = new ArrayList<>();
@@ -59,10 +65,13 @@ final class RecoveryRun {
     /** Why damaged partitions could not be examined. They don't hold up the rest of the recovery. */
     private final List<TakhinException> unexamined = new ArrayList<>();
 
-    /** Why salvages have failed. They are not repeated, and don't hold it up either. */
+    /** Why salvages have failed. They are not retried, and don't hold up the rest of the recovery. */
     private final Map<ClusterRecover.Partition, TakhinException> unsalvaged = new LinkedHashMap<>();
 
-    /** The damaged partitions that were given up with the metadata, without whose quorum they can't be examined. */
+    /**
+     * The damaged partitions whose losses were announced with the plan to recover the metadata. They can't be examined
+     * beforehand, because that needs a quorum of the metadata group.
+     */
     private List<ClusterRecover.Partition> announced = List.of();
 
     private boolean changed;
@@ -94,7 +103,7 @@ final class RecoveryRun {
         return result(false);
     }
 
-    /** Recovers everything. */
+    /** Recovers the whole cluster. */
     RecoverCommand.Result cluster() throws InterruptedException {
         try {
             return steps();
@@ -115,7 +124,7 @@ final class RecoveryRun {
 
     private RecoverCommand.Result steps() throws InterruptedException {
         while (true) {
-            var reply = settled();
+            var reply = awaitSettledReply();
             var damaged = reply.plan().metadata() == null ? examine(reply.damaged()) : announce(reply.damaged());
             if (reply.state() == ClusterRecover.State.RECOVERED && damaged.isEmpty()) {
                 requireNoDamageLeft();
@@ -164,7 +173,7 @@ final class RecoveryRun {
     }
 
     /** Repeats the request while the recovery runs. Each attempt uses a new client, because the node restarts. */
-    private ClusterRecover.Reply settled() throws InterruptedException {
+    private ClusterRecover.Reply awaitSettledReply() throws InterruptedException {
         var clock = invocation.console().nanoTime();
         long startNanos = clock.getAsLong();
         while (true) {
@@ -191,13 +200,13 @@ final class RecoveryRun {
                 }
                 observe(reply.step());
             } catch (TakhinException e) {
-                requirePassing(e, clock.getAsLong() - startNanos);
+                throwUnlessTransient(e, clock.getAsLong() - startNanos);
                 Pause.of(RETRY_AFTER);
             }
         }
     }
 
-    /** Forgets what the accepted plan would have given up beyond the part that was carried out. */
+    /** Forgets the losses of the accepted plan, except those in {@code done}, the part that was carried out. */
     private void withdraw(Plan done) {
         shown = new Plan(
                 done.survivors(),
@@ -215,7 +224,7 @@ final class RecoveryRun {
         changed = continued || shown.loses() || !partitions.isEmpty();
     }
 
-    private void requirePassing(TakhinException e, long waitedNanos) throws InterruptedException {
+    private void throwUnlessTransient(TakhinException e, long waitedNanos) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -276,7 +285,7 @@ final class RecoveryRun {
                 .distinct()
                 .forEach(node -> invocation.warn(
                         "node " + node + " is unreachable; its replicas may have records that the others lack,"
-                                + " and drop those that are given up"));
+                                + " and drop the records that are discarded"));
         return damaged.stream()
                 .filter(reply -> reply.change() != Change.UNCHANGED)
                 .toList();
@@ -332,8 +341,8 @@ final class RecoveryRun {
     }
 
     /**
-     * Giving up nodes, or records that only they may have, needs their ids, so that no script gives up one that it has
-     * not named.
+     * Asks the user to confirm a plan. Excluding nodes, or discarding records that only they may have, requires their
+     * ids, so that a script never excludes a node that it has not named.
      */
     private void confirm(Plan plan, List<ClusterRecoverPartition.Reply> damaged) throws InterruptedException {
         var lost = Stream.concat(
@@ -349,21 +358,21 @@ final class RecoveryRun {
         if (asks) {
             lines.forEach(line -> invocation.console().err().println(Text.printable(line)));
         } else if (plan.loses()) {
-            // A run that continues this one can no longer show it.
+            // Print the plan even without a prompt: a later run that resumes this recovery can't show it.
             lines.forEach(invocation::note);
         }
         if (named.isPresent() && !named.get().containsAll(lost)) {
             throw TakhinException.of(
                             ErrorCode.REFUSED,
-                            "the recovery would give up the nodes " + ids + ", but --lost names " + lostOption.get())
+                            "the recovery would exclude the nodes " + ids + ", but --lost names " + lostOption.get())
                     .withHint("start the others, or see the plan with --dry-run");
         }
         if (ids.isEmpty() && !(named.isPresent() && plan.loses())) {
-            invocation.confirm("Give that up?");
+            invocation.confirm("Accept this loss?");
         } else if (asks) {
             new Prompt(invocation.console())
                     .confirmTyped(
-                            "The lost nodes must be permanently down, not just disconnected. To give them up, type "
+                            "The lost nodes must be permanently down, not just disconnected. To exclude them, type "
                                     + ids + ":",
                             ids,
                             "--lost " + ids);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The words for what a recovery gives up. */
+/** Describes what a recovery discards, and which nodes it excludes. */
 final class RecoveryText {
 
     private static final int RANGES_SHOWN = 100;

@@ -66,7 +66,7 @@ public record UiCommand(Clients clients) implements Command {
                 return address;
             } catch (TakhinException e) {
                 if (e.error().code() == ErrorCode.UNAUTHENTICATED) {
-                    // The web UI has a form for that.
+                    // The node is reachable, and the web UI has its own login form.
                     return address;
                 }
                 failure = e;

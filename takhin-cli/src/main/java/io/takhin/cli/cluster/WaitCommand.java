@@ -24,7 +24,7 @@ public record WaitCommand(Clients clients) implements Command {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-    /** A node that is not ready may never be, so the other endpoints are tried again after this time. */
+    /** A node that is not ready may never become ready, so the other endpoints are tried again after this time. */
     private static final Duration NOT_READY_MAX = Duration.ofSeconds(2);
 
     private static final long NS_PER_MS = 1_000_000;
@@ -123,7 +123,7 @@ public record WaitCommand(Clients clients) implements Command {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            if (!isPassing(e.error().code())) {
+            if (!isTransient(e.error().code())) {
                 throw e;
             }
             if (e.error().code() != ErrorCode.DEADLINE) {
@@ -133,7 +133,7 @@ public record WaitCommand(Clients clients) implements Command {
     }
 
     /** Whether a retry can succeed. */
-    private static boolean isPassing(ErrorCode code) {
+    private static boolean isTransient(ErrorCode code) {
         return switch (code) {
             case UNREACHABLE, NO_LEADER, OVERLOADED, DEADLINE, NOT_FOUND, INTERNAL, STORAGE -> true;
             case USAGE, CONFLICT, REFUSED, UNAUTHENTICATED, UNAUTHORIZED, CONDITION_FALSE, PARTIAL, BAD_DATA -> false;

@@ -51,7 +51,10 @@ public record Argument<T>(
         return countMin == 0 ? "[" + repeated + "]" : repeated;
     }
 
-    /** Identity, because functions have no equality; a record's own hash code would cost a command's start 2 ms. */
+    /**
+     * Compares by identity, because functions have no equality. The generated hash code of a record would add 2 ms to a
+     * command's start.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other;

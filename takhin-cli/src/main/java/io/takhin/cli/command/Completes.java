@@ -47,7 +47,7 @@ public sealed interface Completes {
     /** A point in time. */
     Completes TIME = new Offsets(List.of("-5m", "-1h", "-1d"));
 
-    /** A record format; all but this one are written by the user. */
+    /** A record format. Only {@code jsonl} has a name; the user writes all other formats as patterns. */
     Completes FORMAT = new Words(List.of("jsonl"));
 
     /** The default for values with this placeholder in the help. */

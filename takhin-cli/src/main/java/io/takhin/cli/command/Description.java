@@ -32,7 +32,10 @@ public record Description(
         return new Builder(List.of(path.split(" ")), summary);
     }
 
-    /** A copy with another option, which ends with an interrupt. */
+    /**
+     * Returns a copy with an additional option that keeps the command running until it is interrupted, and with the
+     * exit code for an interrupt.
+     */
     public Description withOption(Option<?> option) {
         return new Description(
                 path,

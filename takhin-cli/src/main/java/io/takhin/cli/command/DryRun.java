@@ -18,7 +18,7 @@ public final class DryRun {
         return dryRun ? "dry run: would " + wouldDo : done;
     }
 
-    /** The same in the passive: "deleted", or "dry run: would be deleted". */
+    /** Like {@code verb}, in the passive: "deleted", or "dry run: would be deleted". */
     public static String done(boolean dryRun, String done) {
         return dryRun ? "dry run: would be " + done : done;
     }

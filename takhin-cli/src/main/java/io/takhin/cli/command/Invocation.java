@@ -47,7 +47,7 @@ public final class Invocation {
         return console;
     }
 
-    /** The same run with other streams or another environment. */
+    /** A copy of this invocation with other streams or another environment. */
     public Invocation on(Console other) {
         return new Invocation(values, globals, other);
     }

@@ -110,7 +110,10 @@ public record Option<T>(
         return comma < 0 ? List.of(names) : List.of(names.substring(0, comma), names.substring(comma + 2));
     }
 
-    /** Identity, because functions have no equality; a record's own hash code would cost a command's start 2 ms. */
+    /**
+     * Compares by identity, because functions have no equality. The generated hash code of a record would add 2 ms to a
+     * command's start.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other;

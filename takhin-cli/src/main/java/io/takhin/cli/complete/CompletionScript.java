@@ -140,7 +140,7 @@ public final class CompletionScript {
         };
     }
 
-    /** A pattern for any text between two others. */
+    /** A shell pattern that matches any text between a prefix and a suffix. */
     private static String wildcard(Shell shell, String before, String behind) {
         return switch (shell) {
             case BASH, ZSH ->

@@ -102,8 +102,8 @@ record CompletionTree(Catalogue catalogue) {
     }
 
     /**
-     * The name of a kind of names, or a list of words separated by spaces; empty without completion. It ends with a
-     * comma if one word can have several values.
+     * Encodes the completion of a value for the scripts: the word for its {@code NameKind}, or a list of words
+     * separated by spaces; empty without completion. It ends with a comma if one word can have several values.
      */
     private static String kind(Completes completes) {
         return switch (completes) {

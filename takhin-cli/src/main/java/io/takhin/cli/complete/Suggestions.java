@@ -52,7 +52,7 @@ public final class Suggestions {
             return type.equals("group") ? Completes.GROUP : Completes.NOTHING;
         }
 
-        /** The names of the session's cluster would be wrong for such a line. */
+        /** Whether the line selects a cluster itself, so that names from the session's cluster must not be offered. */
         boolean namesAnotherCluster() {
             return values.containsKey("--context") || values.containsKey("--bootstrap");
         }

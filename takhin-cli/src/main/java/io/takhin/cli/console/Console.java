@@ -30,22 +30,22 @@ public record Console(
     /** Which streams are terminals. */
     public record Attached(boolean in, boolean out, boolean err) {}
 
-    /** The same with other input. */
+    /** A copy with another standard input. */
     public Console withIn(InputStream newIn) {
         return new Console(newIn, out, err, env, attached, clock, nanoTime);
     }
 
-    /** The same with other output. */
+    /** A copy with another standard output. */
     public Console withOut(OutputStream newOut) {
         return new Console(in, newOut, err, env, attached, clock, nanoTime);
     }
 
-    /** The same with other streams being terminals. */
+    /** A copy with another setting of which streams are terminals. */
     public Console withAttached(Attached newAttached) {
         return new Console(in, out, err, env, newAttached, clock, nanoTime);
     }
 
-    /** The same with another environment. */
+    /** A copy with another environment. */
     public Console withEnv(Map<String, String> newEnv) {
         return new Console(in, out, err, newEnv, attached, clock, nanoTime);
     }

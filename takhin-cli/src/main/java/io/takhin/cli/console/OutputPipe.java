@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The pipe at standard output of this process, on Linux. A write to it succeeds up to 64 KiB before the reader gets
- * there. Thread-safe.
+ * The pipe at standard output of this process, on Linux. The pipe buffers up to 64 KiB, so a successful write does not
+ * mean that the reader has taken the data. Thread-safe.
  */
 public final class OutputPipe {
 
@@ -44,7 +44,7 @@ public final class OutputPipe {
 
     private OutputPipe() {}
 
-    /** Empty unless a console writes to such a pipe. */
+    /** Returns the pipe; empty unless the console writes to standard output of this process and that is a pipe. */
     public static Optional<OutputPipe> of(Console console) {
         return hasType(console, PIPE) ? Optional.of(new OutputPipe()) : Optional.empty();
     }
@@ -69,10 +69,10 @@ public final class OutputPipe {
     }
 
     /**
-     * Waits until the reader has taken all that was written; returns false after about this time. No event reports
-     * that, so it polls.
+     * Waits until the reader has taken all that was written; returns false after about {@code timeout}. It polls,
+     * because no event reports an empty pipe.
      *
-     * @throws StandardOutput.FailedException if the reader has closed the pipe without that
+     * @throws StandardOutput.FailedException if the reader has closed the pipe before reading everything
      */
     public boolean awaitRead(Duration timeout) throws IOException {
         for (int waitedMs = 0; content.available() > 0; ) {

@@ -75,12 +75,17 @@ public final class StandardOutput extends OutputStream {
         return stream instanceof StandardOutput known && (known.ofProcess || isOfProcess(known.out));
     }
 
-    /** Nested command lines write through several of these. */
+    /**
+     * Wraps a failure unless it is wrapped already: nested command lines write through several instances of this class.
+     */
     private FailedException failed(IOException e) {
         return e instanceof FailedException known ? known : new FailedException(e, ofProcess && isPipe());
     }
 
-    /** The message of the error depends on the locale, the kind of file does not. */
+    /**
+     * Whether standard output is a pipe. A broken pipe is recognised by the file type, because the error message
+     * depends on the locale.
+     */
     private static boolean isPipe() {
         try {
             return Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString().startsWith("pipe:");

@@ -47,7 +47,7 @@ public final class ContextAddCommand implements Command {
         }
     }
 
-    /** Later commands run in other directories. */
+    /** Makes a path absolute, because later commands may run in other directories. */
     private static String absolute(String file) {
         return Path.of(Values.text(file)).toAbsolutePath().toString();
     }

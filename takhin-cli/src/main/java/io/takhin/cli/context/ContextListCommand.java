@@ -30,7 +30,7 @@ public final class ContextListCommand implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        // Without a home directory there are none.
+        // Without a home directory there are no contexts.
         var hasHome = invocation.globals().target().directories().config().isPresent();
         var contexts = hasHome ? ContextOptions.file(invocation).read() : Contexts.NONE;
         var infos = contexts.all().stream()

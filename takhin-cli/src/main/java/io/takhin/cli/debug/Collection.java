@@ -86,7 +86,10 @@ final class Collection {
                 dump(client, timeout));
     }
 
-    /** A starting node refuses this to remote users, but its health and metrics are needed all the more. */
+    /**
+     * Requests a node's dump, or returns a file with the reason for its absence. A starting node refuses the dump to
+     * remote users, and its health and metrics must still be collected.
+     */
     private static DebugDump dump(AdminClient client, Duration timeout) {
         try {
             return client.call(AdminMethods.DEBUG_DUMP, new DebugDump.Request(), timeout);

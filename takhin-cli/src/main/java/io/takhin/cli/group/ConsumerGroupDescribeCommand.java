@@ -60,7 +60,9 @@ public record ConsumerGroupDescribeCommand(Clients clients) implements Command {
         }
     }
 
-    /** Empty if it is unknown: the members are shown also while a partition has no leader. */
+    /**
+     * Returns the lag, or empty if it is unknown, so that the members are shown even while a partition has no leader.
+     */
     private static Optional<ConsumerGroupLag.Reply> lag(Invocation invocation, AdminClient client, String name) {
         try {
             var request = new ConsumerGroupLag.Request(name, List.of());

@@ -51,7 +51,7 @@ public record ConsumerGroupLagCommand(Clients clients) implements Command {
                         + " committed offset counts with all its records. -o name prints only the total.")
                 .details("Without -t, only topics that you may describe count. If the group has none, --max exits 3.")
                 .details("For a share group, COMMITTED is its start offset, and records after it that were accepted or"
-                        + " given up do not count.")
+                        + " archived do not count.")
                 .arguments(ConsumerGroupOptions.GROUP)
                 .options(TOPICS, MAX)
                 .exits(ExitCode.NOT_FOUND, ExitCode.NO_LEADER, ExitCode.CONDITION_FALSE)
@@ -93,7 +93,7 @@ public record ConsumerGroupLagCommand(Clients clients) implements Command {
         }
     }
 
-    /** The group's name after its kind. */
+    /** The group's name, prefixed with "consumer group" or "share group". */
     static String named(String name, @Nullable Boolean share) {
         return (Boolean.TRUE.equals(share) ? "share group " : "consumer group ") + name;
     }

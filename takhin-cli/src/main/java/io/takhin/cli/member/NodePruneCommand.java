@@ -88,7 +88,7 @@ public record NodePruneCommand(Clients clients) implements Command {
         invocation.print(VIEW, new PruneResult(!apply, List.copyOf(dead), List.copyOf(kept)));
     }
 
-    /** The confirmation and the removals before this one can take hours. */
+    /** Checks again that the node is unreachable, because the confirmation and earlier removals can take hours. */
     private void requireStillDead(Invocation invocation, String id) {
         if (clients.call(invocation, AdminMethods.NODE_LIST, new NodeList.Request()).nodes().stream()
                 .anyMatch(node -> node.id().equals(id) && node.alive())) {

@@ -22,7 +22,7 @@ final class Progress {
 
     private static final String COMMITTED = "the new membership is committed; waiting until new nodes serve clients";
 
-    /** The condition of a removal. */
+    /** The text that explains what the removal of a node waits for. */
     static final String EMPTIED =
             ": the node is removed when its replicas have moved to other nodes, which needs a majority;"
                     + " see: takhin node list";
@@ -35,7 +35,10 @@ final class Progress {
         return call(clients, invocation, method, request, "");
     }
 
-    /** Like the method above, with what has to happen before the change is submitted. */
+    /**
+     * Runs a membership change and reports its progress. {@code condition} is the text that explains what the change
+     * waits for before it is submitted.
+     */
     static <Q extends Record> MembershipReply call(
             Clients clients, Invocation invocation, AdminMethod<Q, MembershipReply> method, Q request, String condition)
             throws InterruptedException {

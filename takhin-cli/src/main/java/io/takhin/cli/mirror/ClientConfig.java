@@ -96,7 +96,7 @@ final class ClientConfig {
             throw new IllegalArgumentException(
                     "an encrypted PEM key is not supported: decrypt it, or use a PKCS12 key store");
         }
-        // Nodes take the blocks that they need from each text.
+        // The same PEM text serves as certificate chain and as key: nodes pick the blocks that they need.
         return new MirrorSource.Tls(
                 cas,
                 identity,

@@ -26,7 +26,9 @@ import java.util.stream.Stream;
 /** The arguments and options that several commands for mirrors have. */
 final class MirrorOptions {
 
-    /** What to do about a matching topic whose name another topic has here. */
+    /**
+     * The hint for a source topic that matches the mirror, but whose name is taken by another topic in this cluster.
+     */
     static final String CONFLICT_HINT =
             "delete the topic that has the name here, or exclude it with: takhin mirror alter --topics";
 

@@ -87,7 +87,7 @@ public record MirrorVerifyCommand(Clients clients) implements Command {
         var failures = new LinkedHashMap<String, TakhinException>();
         try (var client = clients.open(invocation.globals())) {
             for (var topic : topics) {
-                // The node refuses a topic that is not mirrored.
+                // A topic that is not mirrored gets one request, so that the node reports the error.
                 for (int partition = 0; partition < partitions.getOrDefault(topic, 1); partition++) {
                     try {
                         results.add(compare(client, invocation, mirror.name(), topic, partition));

@@ -44,11 +44,12 @@ public final class Failures {
     }
 
     /**
-     * The error of a command that made only the first of its changes. Callers print these before they throw it.
+     * The error of a command that failed after some of its changes. Callers print the completed changes before they
+     * throw the error.
      *
      * @param done number of changes that were made, at least 1
      * @param total number of changes that the command was to make
-     * @param cause the failure of the next one
+     * @param cause the failure of the next change
      */
     public static TakhinException afterChanges(int done, int total, TakhinException cause) {
         var message = done + " of " + total + " changes were made; then: "

@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
  * Prints replies in every form. All data except records is written here.
  *
  * @param columns width into which {@code -o table} fits its tables
- * @param terminal whether the stream is a terminal: {@code -o name} escapes control characters, raw elsewhere
+ * @param terminal whether the stream is a terminal; only then does {@code -o name} escape control characters
  */
 public record Renderer(OutputStream out, Style style, IntSupplier columns, boolean terminal) {
 

@@ -30,7 +30,7 @@ public final class ShortNumbers {
         return digits + SI_UNITS.charAt(unit);
     }
 
-    /** The same for integers. */
+    /** An integer with a unit prefix, formatted like a {@code double}. */
     public static String number(long value) {
         return number((double) value);
     }

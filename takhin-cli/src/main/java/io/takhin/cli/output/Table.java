@@ -43,7 +43,7 @@ public final class Table<T> {
         return add(heading, Kind.SENTENCE, false, cell).kept();
     }
 
-    /** Drops the column that was added last only after all others. */
+    /** Marks the most recently added column as the last to be dropped on a narrow terminal. */
     public Table<T> kept() {
         var last = columns.removeLast();
         var shown = new Block.Column(last.shown().heading(), last.shown().kind(), true);

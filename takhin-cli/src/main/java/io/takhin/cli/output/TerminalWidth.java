@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The width of the terminal. The launcher passes it; otherwise looking it up starts a process, so only output that may
- * be too wide asks.
+ * The width of the terminal. Unless the launcher passes it, looking it up starts a process, so it is requested only for
+ * output that may be too wide.
  */
 public final class TerminalWidth {
 
-    /** Every terminal is assumed to be this wide. */
+    /** Every terminal is assumed to have at least this many columns. */
     public static final int MIN = 60;
 
     /** A width without a limit. */

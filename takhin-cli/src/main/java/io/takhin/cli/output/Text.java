@@ -40,7 +40,7 @@ public final class Text {
         return count + " " + thing + (count == 1 ? "" : "s");
     }
 
-    /** A rate: {@code 123.4 MB/s}, in units as of {@link #decimalBytes}. */
+    /** A rate: {@code 123.4 MB/s}, in the units of {@link #decimalBytes}. */
     public static String speed(long bytes, long elapsedNs) {
         double seconds = Math.max(elapsedNs, 1) / NS_PER_SECOND;
         return decimalBytes(Math.round(bytes / seconds)) + "/s";

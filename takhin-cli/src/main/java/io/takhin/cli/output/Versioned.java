@@ -23,7 +23,10 @@ final class Versioned extends JsonGeneratorDelegate {
         this.document = document;
     }
 
-    /** Whether a record reports changes without having a component for that. */
+    /**
+     * Whether a record is a {@code ChangeReport} without a {@code changed} component, so that this member must be
+     * derived.
+     */
     static boolean derivesChanged(Class<?> type) {
         return ChangeReport.class.isAssignableFrom(type)
                 && RecordShape.of(type).components().stream()

@@ -24,7 +24,7 @@ final class NodeClient implements AdminClient {
     private volatile boolean forwards;
 
     /**
-     * Creates it.
+     * Creates a client of the node with this id.
      *
      * @param direct connects to the node
      * @param other a client of another node, which is not closed

@@ -83,10 +83,10 @@ public final class NodeClients implements AutoCloseable {
     }
 
     private AdminClient open(NodeInfo node) {
-        // A node that has been down since the answering one started has not reported its address.
+        // A node that has been down since the answering node started has not reported its address.
         boolean isKnown = !node.admin().isEmpty();
-        // Another node has the same loopback address as this one, so it is on another machine: nodes on one machine
-        // have different ports.
+        // A node with the same loopback address as the answering node must be on another machine, because nodes on one
+        // machine have different ports.
         boolean isElsewhere = isKnown
                 && node.admin().equals(answeringAt)
                 && HostPort.parse(node.admin()).isLoopback();

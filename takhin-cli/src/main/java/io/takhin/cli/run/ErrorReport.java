@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 
-/** Prints an error as one line: the problem, its effect if that is in doubt, and the next step. */
+/** Prints an error as one line: the problem, whether the change was or may have been applied, and the next step. */
 record ErrorReport(PrintStream err, Style style) {
 
     void print(AdminError error, OutputForm form) {

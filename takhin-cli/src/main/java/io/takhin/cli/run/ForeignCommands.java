@@ -58,7 +58,7 @@ final class ForeignCommands {
 
     private ForeignCommands() {}
 
-    /** The option for another name of it. */
+    /** The takhin option that corresponds to another tool's option. */
     static Optional<String> option(String name) {
         return Optional.ofNullable(OPTIONS.get(name));
     }
@@ -72,7 +72,7 @@ final class ForeignCommands {
                 .findFirst();
     }
 
-    /** The group of commands for another name of it. */
+    /** The takhin command group that corresponds to the words of another tool. */
     static Optional<String> group(List<String> words) {
         return Optional.of("node").filter(_ -> String.join(" ", words).matches(NODE));
     }

@@ -17,7 +17,7 @@ record ParseErrors(Catalogue catalogue) {
 
     private static final int ELSEWHERE_MAX = 3;
 
-    /** Verbs of kubectl, rpk and shells, with those of takhin for the same thing. */
+    /** Verbs of kubectl, rpk and shells, mapped to the equivalent verbs of takhin. */
     private static final Map<String, List<String>> SYNONYMS = Map.ofEntries(
             Map.entry("ls", List.of("list")),
             Map.entry("get", List.of("describe", "show", "list")),

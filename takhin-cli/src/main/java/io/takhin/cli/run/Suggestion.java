@@ -19,7 +19,7 @@ final class Suggestion {
                 .filter(name -> bare(name).length() > 1)
                 .filter(name -> isNear(bare, bare(name)))
                 .min(Comparator.comparingInt((String name) -> EditDistance.withCase(bare, bare(name)))
-                        .thenComparing(Comparator.comparingInt(String::length).reversed()) // letters are left out often
+                        .thenComparing(Comparator.comparingInt(String::length).reversed()) // typos often omit letters
                         .thenComparing(Comparator.naturalOrder()));
     }
 

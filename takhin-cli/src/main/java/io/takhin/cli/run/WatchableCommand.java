@@ -116,7 +116,7 @@ record WatchableCommand(Command command) implements Command {
     }
 
     /**
-     * Runs the command once. Returns the message of a failure that may pass, else an empty text.
+     * Runs the command once. Returns the message of a transient failure, else an empty text.
      *
      * @param again whether it has succeeded before; an unreachable cluster ends only the first run
      */

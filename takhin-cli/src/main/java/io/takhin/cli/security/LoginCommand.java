@@ -96,7 +96,10 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
         }
     }
 
-    /** Nobody could revoke the replaced token later, as only its file had it. */
+    /**
+     * Revokes the token of the login that was replaced. Nobody could revoke it later, because only the replaced file
+     * had it.
+     */
     private static void revoke(Invocation invocation, LoginFiles.Entry replaced, String ca) {
         try {
             LogoutCommand.revoke(
@@ -109,11 +112,11 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
         }
     }
 
-    /** Returns the cluster's id. */
+    /** Stores the login, and returns the cluster's id. */
     private static String store(Invocation invocation, TokenCreate.Reply token, String ca) {
         var globals = invocation.globals();
         var login = new SavedLogin(token.token(), ca);
-        // Without the token, which a node other than the one that issued it may not know yet.
+        // Connect without the token, because nodes other than its issuer may not know it yet.
         try (var client = Connections.open(globals, new SavedLogin("", ca))) {
             var addresses = Connections.endpoints(globals).stream()
                     .map(Endpoint::toString)
@@ -149,7 +152,7 @@ public record LoginCommand(Supplier<TerminalLease> terminals) implements Command
                     ErrorCode.REFUSED, endpoint + " presents no certificate authority to compare with --ca-hash");
         }
         if (presented.isEmpty()) {
-            // The password may be sent to any of them.
+            // The password may be sent to any of the endpoints.
             for (var each : endpoints) {
                 requireLocal(each);
             }

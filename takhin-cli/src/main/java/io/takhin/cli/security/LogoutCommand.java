@@ -67,7 +67,10 @@ public final class LogoutCommand implements Command {
         invocation.print(VIEW, new Done(stored.map(LoginFiles.Entry::user).orElse(null)));
     }
 
-    /** A login that was stored for other addresses may be of this cluster, which only the cluster can tell. */
+    /**
+     * Throws if a login for this cluster is stored under other addresses. Finding that out requires asking the cluster
+     * for its id.
+     */
     private static void requireNoLogin(Globals globals) {
         var logins = new LoginFiles(globals.target().directories()).read();
         if (logins.isEmpty()) {

@@ -130,7 +130,7 @@ public record SecurityChangeCommand(Clients clients, boolean enables) implements
                 return;
             }
             if (until == Step.ENFORCE) {
-                // Before the first step is done: the cluster refuses to lock the user out.
+                // A dry run before the first step, because the cluster refuses a change that would lock the user out.
                 authorize(invocation, Authorization.ENFORCE, true);
             }
             var status = clients.call(invocation, SecurityMethods.SECURITY_STATUS, new SecurityStatus.Request());
@@ -176,7 +176,7 @@ public record SecurityChangeCommand(Clients clients, boolean enables) implements
     private static Stream<Step> steps(Step until) {
         return Arrays.stream(Step.values())
                 .filter(step -> step.compareTo(until) <= 0)
-                // Permissions that are already enforced stay enforced.
+                // Skip LOG unless it is the target, so that permissions that are already enforced stay enforced.
                 .filter(step -> step != Step.LOG || until == Step.LOG);
     }
 

@@ -37,7 +37,7 @@ public final class BackupRestoreCommand implements Command {
     private static final int TOPICS_NAMED = 5;
 
     /** The time that it may take to start the restored node and look at its topics. */
-    private static final Duration SOON = Duration.ofMinutes(15);
+    private static final Duration RETENTION_WARNING_MARGIN = Duration.ofMinutes(15);
 
     private static final View<Result> VIEW = View.line(
             Result::directory,
@@ -147,7 +147,7 @@ public final class BackupRestoreCommand implements Command {
             source.warn("the original had defaults for topics in its configuration file: " + defaults
                     + "; give the new node the same topics.configs before you start it");
         }
-        var expired = DirectoryRestore.expiredTopics(input, nowMs + SOON.toMillis());
+        var expired = DirectoryRestore.expiredTopics(input, nowMs + RETENTION_WARNING_MARGIN.toMillis());
         if (!expired.isEmpty()) {
             source.warn("all records of " + Text.count(expired.size(), "topic")
                     + " are, or soon will be, older than retention.ms ("

@@ -131,8 +131,8 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
                     exact.get().requireStoppedGroups();
                 }
             }
-            // Unlike after the loss of a cluster, their producers usually continue, and are told that they have
-            // committed.
+            // The producers of open transactions usually continue, unlike after the loss of a cluster, and their
+            // commits succeed.
             read.openTransactions()
                     .ifPresent(open -> source.warn(
                             "transactions that were open at the restore point are restored as aborted, even if their"

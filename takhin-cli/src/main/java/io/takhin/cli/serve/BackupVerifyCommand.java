@@ -169,7 +169,7 @@ public final class BackupVerifyCommand implements Command {
         var topics = point.metadata().topics();
         long total = point.recordBytes(topics);
         var parent = BackupSource.temporaryDirectory(invocation);
-        // It may share a disk with a node, which must not run out of space.
+        // The temporary directory may share a disk with a node, which must not run out of space.
         long free = Files.getFileStore(parent).getUsableSpace();
         if (total > free - free / 10) {
             throw TakhinException.of(

@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * The topic into which records are restored with new offsets, as by a producer.
  *
- * @param configs the configs that the topic has in the end
+ * @param configs the configs that the topic has after the restore
  */
 record NewOffsetsRestore(
         Invocation invocation, AdminClient client, String name, int partitions, Map<String, String> configs) {
@@ -21,8 +21,9 @@ record NewOffsetsRestore(
     private static final String UNLIMITED = String.valueOf(Long.MAX_VALUE);
 
     /**
-     * While the records are written, nothing may stamp or refuse them, whatever the topic's configs or the cluster's
-     * defaults have become since they were first accepted. Together, these values also mark a topic as unfinished.
+     * Temporary configs that keep the cluster from refusing records or changing their timestamps during the restore,
+     * even if the topic's configs or the cluster's defaults have changed since the records were first accepted.
+     * Together, these values also mark a topic as unfinished.
      */
     private static final Map<String, String> WHILE_FILLED = Map.of(
             "message.timestamp.type",
@@ -57,7 +58,7 @@ record NewOffsetsRestore(
         create(initial, false);
     }
 
-    /** Gives the temporary configs the values that the topic had. */
+    /** Replaces the temporary configs with the topic's final values. */
     void finish() {
         var own = new HashMap<>(configs);
         own.keySet().retainAll(temporary().keySet());
@@ -73,7 +74,7 @@ record NewOffsetsRestore(
     private Map<String, String> temporary() {
         var temporary = new HashMap<>(WHILE_FILLED);
         if (configs.containsKey(PROTECTION)) {
-            // After an error, the topic has to be deleted.
+            // After an error, the topic has to be deleted, so it must not be protected yet.
             temporary.put(PROTECTION, "false");
         }
         return temporary;

@@ -139,7 +139,7 @@ public record NodeRestoreTopicCommand(Clients clients) implements Command {
         var saved = kept.definition();
         var configs = new HashMap<>(saved.configs());
         configs.put("cleanup.policy", "delete");
-        // Each partition ends with its last batch.
+        // No end offsets are given, so each restored partition ends with its last batch.
         var target = RestoreTarget.of(invocation, client, saved, configs, _ -> StoredPartition.EMPTY);
         var name = target.name();
         var read = new VerifiedTopic(saved);

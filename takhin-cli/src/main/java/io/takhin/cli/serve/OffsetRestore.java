@@ -63,13 +63,19 @@ final class OffsetRestore {
         this.positions = new RestoredPositions(saved);
     }
 
-    /** The topic of the consumer groups, if they are restored: they don't read a topic of another name. */
+    /**
+     * The {@code __consumer_offsets} topic, if consumer group offsets are to be restored. Empty if the topic is
+     * restored under another name, which the consumer groups don't read.
+     */
     List<TopicDefinition> groupTopic(RestorePoint point) {
         return point.metadata().topic(TopicNames.CONSUMER_OFFSETS).filter(_ -> name.equals(saved.name())).stream()
                 .toList();
     }
 
-    /** Sees the batches of the transaction state, of {@link #groupTopic} and of the topic, before {@link #run}. */
+    /**
+     * Takes the first pass over the batches of the transaction state, of {@link #groupTopic} and of the topic, before
+     * {@link #run}.
+     */
     void survey(BackupInput.Batches read) {
         if (!read.topic().equals(TopicNames.CONSUMER_OFFSETS)) {
             topic.survey(read);
@@ -77,7 +83,7 @@ final class OffsetRestore {
         positions.survey(read);
     }
 
-    /** Creates the topic, or checks that; returns its id. */
+    /** Creates the topic, or in a dry run checks that it can be created; returns its id. */
     String begin(Map<String, String> configs, boolean dryRun) {
         return client.call(
                         AdminMethods.RESTORE_BEGIN,

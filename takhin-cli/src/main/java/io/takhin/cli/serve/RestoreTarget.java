@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The new topic of a command that restores one.
+ * The topic that a restore command creates and writes to.
  *
  * @param exact writes the records with their offsets; empty if they get new ones from {@code anew}
  */
@@ -29,7 +29,7 @@ record RestoreTarget(Optional<OffsetRestore> exact, NewOffsetsRestore anew) {
     static final Option<Boolean> NEW_OFFSETS =
             Option.flag("--new-offsets", "write only the committed records, from offset 0 on, like a producer");
 
-    /** Retention could delete old records at once. */
+    /** Disables retention, which could delete old records as soon as they are restored. */
     private static final Map<String, String> KEPT = Map.of("retention.ms", "-1", "retention.bytes", "-1");
 
     /** Checks that the topic can be created with these configs and without retention limits; changes nothing. */

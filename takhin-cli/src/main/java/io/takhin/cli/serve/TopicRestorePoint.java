@@ -23,7 +23,7 @@ final class TopicRestorePoint {
     static RestorePoint choose(BackupSource source, BackupSource.Chosen chosen, String name, boolean incomplete)
             throws IOException {
         var selected = BackupSource.read(chosen, BackupSource.key(chosen, incomplete));
-        var present = whole(selected, name);
+        var present = completeTopic(selected, name);
         if (present.isPresent() && chosen.toMs().isPresent()) {
             return selected;
         }
@@ -38,7 +38,7 @@ final class TopicRestorePoint {
                 .newest(
                         readable,
                         point -> (incomplete || point.key().complete())
-                                && whole(point, name).isPresent());
+                                && completeTopic(point, name).isPresent());
         if (last.isPresent() && chosen.toMs().isEmpty()) {
             source.requireLast(chosen, last.get(), "topic " + name);
             warnOfEarlier(
@@ -61,16 +61,19 @@ final class TopicRestorePoint {
     }
 
     /**
-     * The topic of a name, unless a restore was still writing it. Otherwise a run after an interrupted one would
-     * restore what that one had written, because the continuous backup has stored it in the meantime.
+     * The topic with this name, unless a restore was still writing it. The continuous backup also stores the partial
+     * topic of an interrupted restore, and the next run must not restore that.
      */
-    private static Optional<TopicDefinition> whole(RestorePoint point, String name) {
+    private static Optional<TopicDefinition> completeTopic(RestorePoint point, String name) {
         return point.metadata()
                 .topic(name)
                 .filter(topic -> !point.metadata().isRestoring(name) && !NewOffsetsRestore.isUnfinished(topic));
     }
 
-    /** Clients often create a deleted topic again by using it, and the earlier one is then what the operator wants. */
+    /**
+     * Warns if the backup has an earlier topic of the same name. Clients often recreate a deleted topic by using it,
+     * and the operator then wants the earlier topic.
+     */
     private static void warnOfEarlier(
             BackupSource source, BackupSource.Chosen chosen, List<ManifestKey> readable, TopicDefinition topic)
             throws IOException {
@@ -81,7 +84,7 @@ final class TopicRestorePoint {
                     .newest(
                             readable.subList(0, readable.indexOf(before.get()) + 1),
                             point -> point.key().complete()
-                                    && whole(point, topic.name())
+                                    && completeTopic(point, topic.name())
                                             .filter(other -> !other.id().equals(topic.id()))
                                             .isPresent())
                     .ifPresent(earlier -> source.warn("this is the topic " + topic.name() + " that was created at "
@@ -91,7 +94,8 @@ final class TopicRestorePoint {
     }
 
     /**
-     * The configs that were in effect for the topic. Today's default of the cleanup policy could compact its records.
+     * The configs that were in effect for the topic. They always include the cleanup policy, because the cluster's
+     * current default could compact the records.
      */
     static Map<String, String> configs(RestorePoint point, TopicDefinition saved) {
         var configs = new HashMap<>(Map.of("cleanup.policy", "delete"));

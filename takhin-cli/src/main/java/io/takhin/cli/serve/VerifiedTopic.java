@@ -49,7 +49,7 @@ final class VerifiedTopic {
         return bytes;
     }
 
-    /** Where the transactions begin that are restored as aborted; empty if none was open. */
+    /** Describes the first offsets of the open transactions, which are restored as aborted; empty if none was open. */
     Optional<String> openTransactions() {
         return committed.abortedByRestore().entrySet().stream()
                 .map(first -> "partition " + first.getKey() + " from offset " + first.getValue())

@@ -140,7 +140,10 @@ final class Batch {
         return done + " before it " + (done == 1 ? "was" : "were") + " done";
     }
 
-    /** The error of a line that can't be run, which itself changes nothing, whatever the lines before it did. */
+    /**
+     * The error for a line that can't be run. It reports that nothing was applied, which refers to this line only and
+     * not to earlier lines.
+     */
     private TakhinException bad(int at, AdminError problem) {
         var message = "line " + at + " of " + name + ": " + problem.message();
         return new TakhinException(new AdminError(

@@ -12,7 +12,7 @@ record LineHighlighter(Suggestions suggestions, boolean colored) implements High
 
     @Override
     public AttributedString highlight(LineReader reader, String buffer) {
-        if (!colored || ReplCommands.isAt(buffer)) {
+        if (!colored || ReplCommands.isReplLine(buffer)) {
             return new AttributedString(buffer);
         }
         int operator = Words.ofCommand(buffer).operator();

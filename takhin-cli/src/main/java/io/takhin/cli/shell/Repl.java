@@ -232,7 +232,10 @@ final class Repl {
         return console.withOut(out).withEnv(Map.copyOf(env));
     }
 
-    /** Whether the complete output of a command exists only at its end: documents and help. */
+    /**
+     * Whether a command's output goes through the pager. That applies to documents and help, which are complete only
+     * when the command ends.
+     */
     private boolean isPaged(List<String> words) {
         if (words.contains("--help") || words.contains("-h")) {
             return true;

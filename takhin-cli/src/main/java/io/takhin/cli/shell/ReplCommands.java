@@ -32,13 +32,13 @@ enum ReplCommands {
         return all;
     }
 
-    /** Whether a line starts with one, or is a shell command after {@code !}. */
-    static boolean isAt(String line) {
+    /** Whether a line starts with a REPL command, or is a shell command after {@code !}. */
+    static boolean isReplLine(String line) {
         var text = line.stripLeading();
         return text.startsWith("!") || BY_NAME.containsKey(text.split("\\s", 2)[0]);
     }
 
-    /** The command of these words, null if it is one of takhin. */
+    /** The REPL command of these words; null for a regular takhin command. */
     static @Nullable ReplCommands of(List<String> words) {
         return BY_NAME.get(words.getFirst());
     }

@@ -20,7 +20,7 @@ record AclPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<Stri
     /** Even with the longest names, these fit into a request. */
     private static final int REQUEST_ACLS_MAX = 1000;
 
-    /** Adds the steps to this list. */
+    /** Adds to the plan the steps that lead to these ACL entries. */
     void plan(List<ClusterState.AclEntry> entries) {
         var wanted = entries.stream().map(ClusterState.AclEntry::acl).distinct().toList();
         var existing = client.call(SecurityMethods.ACL_LIST, new AclList.Request(), timeout)
@@ -49,7 +49,7 @@ record AclPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<Stri
         removed.forEach(acl -> changes.add(new Change(Action.DELETE, Kind.ACL, acl.text(), "")));
         plan.addAcls(changes, dryRun -> {
             var reply = client.call(SecurityMethods.ACL_ALTER, new AclAlter.Request(added, removed, dryRun), timeout);
-            // Each step is first run dry, so its warnings precede all changes.
+            // Every step has a dry run first, so its warnings are printed before any change.
             if (dryRun) {
                 reply.warnings().forEach(warn);
             }

@@ -30,7 +30,8 @@ import java.util.TreeMap;
 public record ExportCommand(Clients clients) implements Command {
 
     /**
-     * A topic of a smaller cluster gains up to this many replicas as that grows, and should have them elsewhere too.
+     * A topic gains replicas up to this number as its cluster grows. The export includes them, so that the topic has
+     * them in another cluster too.
      */
     private static final int GROWN_REPLICAS_MAX = 3;
 

@@ -39,7 +39,10 @@ final class Plan {
         (change.action() == Action.DELETE ? deletions : steps).add(new Step(List.of(change), run));
     }
 
-    /** Adds a change that may lock the caller out, so it waits with the deletions until its successor exists. */
+    /**
+     * Adds a change to a superuser, which may lock the caller out. It runs with the deletions, after any new superuser
+     * has been created.
+     */
     void addLate(Change change, Consumer<Boolean> run) {
         deletions.add(new Step(List.of(change), run));
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record QuotaPlanner(AdminClient client, Duration timeout, Plan plan) {
 
     /**
-     * Adds the steps to these quotas.
+     * Adds to the plan the steps that lead to these quotas.
      *
      * @throws TakhinException with USAGE if two are for the same clients
      */

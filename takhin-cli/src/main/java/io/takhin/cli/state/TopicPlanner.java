@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /** Plans changes of topics. The steps pass the warnings of the cluster to {@code warn}. */
 record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<String> warn) {
 
-    /** Adds the steps to these topics. */
+    /** Adds to the plan the steps that lead to these topics. */
     void plan(List<ClusterState.Topic> wanted) {
         var existing = client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(true), timeout).topics().stream()
                 .collect(Collectors.toMap(TopicSummary::name, Function.identity(), (a, b) -> a, TreeMap::new));
@@ -116,9 +116,9 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
     }
 
     /**
-     * A topic can have more replicas than it was created with, because its cluster has grown. A file with either number
-     * changes nothing, so that an old file does not take replicas away. A partition that a reassignment has left with
-     * fewer gets them back.
+     * Plans a change of the replication factor, if one is needed. A topic can have more replicas than it was created
+     * with, because its cluster has grown. A file with the original or the current number changes nothing, so that an
+     * old file does not remove replicas. A partition that a reassignment has left with fewer replicas gets them back.
      */
     private void changeReplicationFactor(ClusterState.Topic topic, TopicSummary known, TopicDefinition defined) {
         int wanted = topic.replicationFactor();

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 record UserPlanner(AdminClient client, Duration timeout, Path directory, Map<String, String> env, Plan plan) {
 
-    /** Adds the steps to these users. */
+    /** Adds to the plan the steps that lead to these users. */
     void plan(List<ClusterState.User> wanted) throws IOException {
         var existing = new HashMap<String, UserList.User>();
         var listed = client.call(SecurityMethods.USER_LIST, new UserList.Request(), timeout)

@@ -160,7 +160,7 @@ final class Readings {
         return all;
     }
 
-    /** Reported by the leader of each Raft group. */
+    /** The node's largest lag in any Raft group, in log entries, as the leaders report it; null if none does. */
     private @Nullable Long lag(String nodeId) {
         Long most = null;
         for (var group : groups.values()) {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /** The names of topic configs, for completion and suggestions. The cluster decides which are valid. */
 public final class TopicConfigs {
 
-    /** Names with the values that a name can only have. */
+    /** The config names, each with its valid values if those are a fixed set. */
     static final Map<String, List<String>> ALL = new TreeMap<>(Map.ofEntries(
             Map.entry("cleanup.policy", List.of("delete", "compact", "compact,delete")),
             Map.entry("compression.type", List.of("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")),

@@ -25,8 +25,8 @@ final class TopicOptions {
     private TopicOptions() {}
 
     /**
-     * Sends a request for each topic and prints the replies: a single one as it is, several as one document. A failure
-     * that concerns a topic does not keep the others from being sent; any other one does.
+     * Sends a request for each topic and prints the replies: a single one as it is, several as one document. After a
+     * failure that concerns only one topic, the remaining requests are still sent; any other failure stops them.
      *
      * @param several creates the document
      * @param changes whether a reply reports a change

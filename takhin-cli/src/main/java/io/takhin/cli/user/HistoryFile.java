@@ -32,7 +32,7 @@ public final class HistoryFile {
         }
     }
 
-    /** JLine ends the session at bytes that are not UTF-8. */
+    /** Replaces invalid UTF-8 in the file, because JLine would end the session when it reads such bytes. */
     private static void repair(Path file) throws IOException {
         try {
             Files.readString(file);

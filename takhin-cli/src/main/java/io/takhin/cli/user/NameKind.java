@@ -14,7 +14,7 @@ public enum NameKind {
     GROUP("group list"),
     /** A user. */
     USER("user list"),
-    /** A node id. Its command works without a majority, which {@code recover --lost} needs. */
+    /** A node id. Its listing command works without a majority, which completing {@code recover --lost} needs. */
     NODE("cluster info"),
     /** A mirror. */
     MIRROR("mirror list"),
@@ -38,7 +38,7 @@ public enum NameKind {
         return listing;
     }
 
-    /** The name in the scripts. With an "s", it is that of the file in the cache. */
+    /** The name of this kind in the completion scripts. The cache file has this name with an "s" appended. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

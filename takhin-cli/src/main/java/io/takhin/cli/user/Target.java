@@ -101,7 +101,7 @@ public final class Target {
                     .filter(context ->
                             Stream.of(context.bootstrap().split(",", -1)).anyMatch(addresses::contains));
         } catch (TakhinException unreadable) {
-            // Addresses are the way to reach a cluster while the file is broken.
+            // Explicit addresses must keep working while the contexts file is unreadable.
             return Stream.empty();
         }
     }

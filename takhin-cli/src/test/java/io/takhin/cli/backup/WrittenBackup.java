@@ -110,7 +110,7 @@ final class WrittenBackup implements ClusterSource {
         logs.get(ids.get(topic)).set(offset, empty.flip());
     }
 
-    /** Gives up the records of all topics from an offset on. */
+    /** Discards the records of all topics from an offset on. */
     void recover(int offset) {
         logs.values().forEach(log -> log.subList(offset, log.size()).clear());
         continuedAt = OptionalLong.of(offset);

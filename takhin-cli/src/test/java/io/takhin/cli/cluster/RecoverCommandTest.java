@@ -294,7 +294,7 @@ class RecoverCommandTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void namesARestoreOnlyIfTheBackupHasRecordsThatAreGivenUp(boolean has) {
+    void namesARestoreOnlyIfTheBackupHasDiscardedRecords(boolean has) {
         // Given
         answer(reply(State.PLANNED, Change.UNCHANGED, plan("1", "3")), RECOVERED);
         backup = () -> new BackupFind.Reply(

@@ -98,7 +98,7 @@ public final class AdminMethods {
             BackupFind.Request.class,
             BackupFind.Reply.class,
             READ,
-            "Looks in the continuous backup for the records that a recovery gives up.");
+            "Looks in the continuous backup for the records that a recovery discards.");
 
     public static final AdminMethod<TopicAlter.Request, TopicAlter.Reply> TOPIC_ALTER = new AdminMethod<>(
             "topic.alter",

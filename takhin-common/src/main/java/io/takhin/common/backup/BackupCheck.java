@@ -87,7 +87,7 @@ public final class BackupCheck implements BackupReader.Visitor {
      *
      * @param points in order
      * @param progress called after each object with the number of bytes read so far
-     * @throws TakhinException with USAGE if the key of one of them is not at hand
+     * @throws TakhinException with USAGE if the encryption key of a restore point is not available
      */
     public static Result run(BackupReader reader, List<ManifestKey> points, LongConsumer progress) throws IOException {
         points.stream().map(ManifestKey::copy).distinct().forEach(reader::open);
@@ -190,7 +190,10 @@ public final class BackupCheck implements BackupReader.Visitor {
         return !wanted.contains(key) && followsOlderChain(key, points);
     }
 
-    /** Whether some restore points, in order, include a chain that has to expire before that of a key. */
+    /**
+     * Whether {@code others}, which must be in order, include a chain that has to expire before the chain of
+     * {@code key}.
+     */
     private boolean followsOlderChain(ManifestKey key, List<ManifestKey> others) {
         return others.stream()
                 .filter(point -> shared.contains(point.writer()) == shared.contains(key.writer()))
@@ -232,7 +235,7 @@ public final class BackupCheck implements BackupReader.Visitor {
         return previous == null ? List.of() : previous.partition(partition).objects();
     }
 
-    /** The objects with records at or below an object that have not been verified yet. */
+    /** The unverified objects with records among {@code object} and, if it is an index, the objects below it. */
     private Stream<Wanted> unread(BackupStore store, Named named, ObjectRef object, long start) {
         if (object.end() <= start) {
             return Stream.empty();

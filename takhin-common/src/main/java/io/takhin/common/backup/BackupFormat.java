@@ -14,7 +14,7 @@ public final class BackupFormat {
     /** The only format that this build reads. Raise it with every incompatible change. */
     public static final int VERSION = 3;
 
-    /** Format 1 has no markers. It is recognised by these directories below that of a cluster. */
+    /** Format 1 has no markers. It is recognised by these subdirectories of a cluster's directory. */
     private static final List<String> DIRECTORIES_OF_FORMAT_1 = List.of("metadata", "nodes");
 
     private BackupFormat() {}

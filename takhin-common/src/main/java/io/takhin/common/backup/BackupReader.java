@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the manifests of a cluster's backup. The commands and the cluster's own checks and expiry all use it, so they
  * agree on what a restore point is. Thread-safe.
  *
- * @param secrets the keys that are at hand
+ * @param secrets the available encryption keys
  * @param threads for reading ahead
  */
 public record BackupReader(ObjectStore store, Catalog catalog, List<BackupSecret> secrets, Executor threads) {
@@ -38,7 +38,7 @@ public record BackupReader(ObjectStore store, Catalog catalog, List<BackupSecret
         default void broken(ManifestKey key, DamagedObjectException cause) throws IOException {}
     }
 
-    /** Whether a copy is not encrypted, or its key is at hand. */
+    /** Whether a copy is not encrypted, or its key is available. */
     public boolean canRead(FullCopy copy) {
         return copy.keyId().equals(FullCopy.PLAIN) || secret(copy).isPresent();
     }
@@ -52,7 +52,7 @@ public record BackupReader(ObjectStore store, Catalog catalog, List<BackupSecret
     /**
      * Opens a copy.
      *
-     * @throws TakhinException with USAGE if its key is not at hand
+     * @throws TakhinException with USAGE if its key is not available
      */
     public BackupStore open(FullCopy copy) {
         if (!canRead(copy)) {
@@ -131,7 +131,9 @@ public record BackupReader(ObjectStore store, Catalog catalog, List<BackupSecret
         return new DamagedObjectException(inChain.prefixOf(sequence) + "*", "a manifest is missing");
     }
 
-    /** The last of some manifests that can be read and passes a test. Chains are read from the newest one backwards. */
+    /**
+     * The last of these manifests that can be read and passes the test. Chains are read from the newest one backwards.
+     */
     public Optional<RestorePoint> newest(List<ManifestKey> keys, Predicate<RestorePoint> test) throws IOException {
         var found = new AtomicReference<@Nullable RestorePoint>();
         for (int end = keys.size(); end > 0 && found.get() == null; ) {

@@ -56,7 +56,8 @@ public record Catalog(
         for (var copy : copies(store)) {
             if (copy.clusterId().equals(clusterId)) {
                 var writers = new TreeSet<String>();
-                // Manifests first: the marker of each is older, so it is in the later listing.
+                // List the manifests first. A writer stores its marker before its manifests, so the later listing has
+                // the marker of each.
                 store.list(
                         copy.manifests(),
                         object -> ManifestKey.parse(
@@ -71,7 +72,7 @@ public record Catalog(
                     try {
                         markers.put(writer, new BackupStore(store, copy, Optional.empty()).marker(writer));
                     } catch (DamagedObjectException e) {
-                        // Without it, the writer counts as a successor of all earlier ones.
+                        // Without its marker, the writer counts as a successor of all earlier writers.
                     }
                 }
                 copies.put(copy, writers);
@@ -113,8 +114,8 @@ public record Catalog(
     }
 
     /**
-     * The writers among {@code candidates} that no other cluster descends from. Such a cluster has manifests, or has
-     * begun after the newest own writer.
+     * The writers among {@code candidates} that no other cluster descends from. A writer outside {@code own} counts as
+     * another cluster if it has manifests, or has begun after the newest writer in {@code own}.
      *
      * @param own all writers of the cluster that the candidates belong to
      */
@@ -132,14 +133,17 @@ public record Catalog(
         return manifests.stream().filter(key -> writers.contains(key.writer())).toList();
     }
 
-    /** The manifests from the beginning of a chain up to one of them, as far as the store has them. */
+    /** The manifests from the beginning of a chain up to {@code last}, as far as the store has them. */
     public List<ManifestKey> chain(ManifestKey last) {
         return manifests.stream()
                 .filter(key -> key.sharesChain(last) && key.sequence() <= last.sequence())
                 .toList();
     }
 
-    /** Whether a node's continuous backup wrote a manifest, rather than {@code takhin backup create}. */
+    /**
+     * Whether a writer belongs to a node's continuous backup, rather than to {@code takhin backup create}. True if its
+     * marker is unreadable.
+     */
     public boolean isContinuous(String writer) {
         var marker = markers.get(writer);
         return marker == null || marker.continuous();
@@ -154,9 +158,9 @@ public record Catalog(
     }
 
     /**
-     * The writers in a cluster's metadata, and the last one that a recovery has made it forget. Forgotten writers are
-     * from an earlier recovery epoch, and descend from the newest one that it remembers. If those have branched, some
-     * belong to a clone, and none is added.
+     * Returns the writers that a cluster's metadata lists, plus the newest writer that a recovery has discarded from
+     * the metadata. Such forgotten writers are from an earlier recovery epoch, and descend from the newest known
+     * writer. If the forgotten writers form several branches, some belong to a clone, and none is added.
      */
     public Set<String> withForgotten(Set<String> known, int recoveryEpoch) {
         var last = known.stream().filter(markers::containsKey).max(Comparator.naturalOrder());

@@ -19,19 +19,19 @@ public record Gap(
 
     /** What happened to the records. A topic that was trimmed and then deleted has one gap. */
     public enum Cause {
-        /** They were trimmed or expired before a restore point had them. */
+        /** The records were trimmed or expired before any restore point contained them. */
         TRIMMED,
 
         /** The topic was deleted, and may have had records that no restore point has. */
         TOPIC_DELETED,
 
         /**
-         * The restore point before has them, but the cluster has lost them by a rollback of its disks or a recovery. If
-         * their number is 0, it is not known whether that restore point has any.
+         * The previous restore point has the records, but the cluster has lost them in a rollback of its disks or a
+         * recovery. A count of 0 means that it is unknown whether that restore point has any of them.
          */
         ROLLED_BACK,
 
-        /** The restore point before needs another key, so the cluster could not find out what was deleted since. */
+        /** The previous restore point needs another key, so the cluster could not find out what was deleted since. */
         UNKNOWN
     }
 

@@ -24,7 +24,8 @@ public record Manifest(
         @Nullable List<Gap> gaps) {
 
     /**
-     * A partition, whose objects are a run of those that it had before, followed by new ones.
+     * The new state of a partition. Its objects are a contiguous part of its previous list of objects, followed by new
+     * ones.
      *
      * @param keepFrom the position of the first object that it keeps
      * @param keep the number of objects that it keeps

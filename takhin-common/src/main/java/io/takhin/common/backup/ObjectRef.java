@@ -26,7 +26,7 @@ public record ObjectRef(
         int level,
         long recordBytes) {
 
-    /** Shares the id of the writer, which very many of them have in common. */
+    /** Interns the writer id, which very many references have in common. */
     public ObjectRef {
         writer = writer.intern();
     }

@@ -21,7 +21,10 @@ final class ReadAhead<W, T> implements AutoCloseable {
 
     private static final int READS_MAX = 32;
 
-    /** The part of the heap for what is read ahead. Encrypted objects need twice their size. */
+    /**
+     * The divisor of the maximum heap size that gives the limit for reading ahead. Encrypted objects need twice their
+     * size.
+     */
     private static final int HEAP_SHARE = 8;
 
     private final Iterator<W> wanted;
@@ -58,7 +61,7 @@ final class ReadAhead<W, T> implements AutoCloseable {
         this(wanted, size, reader, threads, Runtime.getRuntime().maxMemory() / HEAP_SHARE);
     }
 
-    /** The same with a limit on the memory of the results, for reads that a daemon does too. */
+    /** Prepares reads with an explicit limit on the memory of the results, for reads that also run in a daemon. */
     ReadAhead(Iterator<W> wanted, ToLongFunction<W> size, Reader<W, T> reader, Executor threads, long bytesMax) {
         this.bytesMax = bytesMax;
         this.wanted = wanted;

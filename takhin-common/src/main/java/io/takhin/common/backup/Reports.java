@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The control objects of a {@link FullCopy}: the markers of its writers, and what others have left there for the
- * cluster, which they may not be able to reach. {@code takhin backup verify} reports successful rehearsals and damaged
+ * The control objects of a {@link FullCopy}: the markers of its writers, and messages to the cluster from processes
+ * that may not be able to reach it directly. {@code takhin backup verify} reports successful rehearsals and damaged
  * objects, and a new writer marks its predecessor as superseded.
  *
  * @param writers the ids of all writers with a marker
@@ -59,14 +59,17 @@ public record Reports(Set<String> writers, List<Long> rehearsalsMs, List<String>
                 .orElse(0L);
     }
 
-    /** The keys of the reports that a check of the store has handled: those of damage and of other rehearsals. */
+    /**
+     * The keys of the reports that a check of the store has handled: the damage reports, and all rehearsals except the
+     * one that {@code rehearsedMs} returns.
+     */
     public List<String> handled(FullCopy copy, long nowMs) {
         var rehearsals =
                 rehearsalsMs.stream().filter(ms -> ms != rehearsedMs(nowMs)).map(ms -> rehearsal(copy, ms));
         return Stream.concat(damageReports.stream(), rehearsals).toList();
     }
 
-    /** The same without reports of damage. */
+    /** A copy without the damage reports. */
     public Reports withoutDamage() {
         return new Reports(writers, rehearsalsMs, List.of());
     }
@@ -129,7 +132,7 @@ public record Reports(Set<String> writers, List<Long> rehearsalsMs, List<String>
                         .lines()
                         .forEach(keys::add);
             } catch (DamagedObjectException e) {
-                // The next run of the command reports the objects again.
+                // The next run of takhin backup verify reports the objects again.
             }
         }
         return keys;

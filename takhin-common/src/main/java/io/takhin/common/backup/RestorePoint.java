@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The state that a manifest describes, together with the manifests before it in its chain. Immutable.
  *
  * @param key the manifest. Unless it is {@linkplain ManifestKey#complete complete}, this is only the progress of a copy
- * @param facts what each manifest states anew
+ * @param facts the parts that every manifest contains in full
  * @param partitions the partitions that ever had a record
  * @param gaps the most recent gaps, the oldest first
  */
@@ -31,7 +31,7 @@ public record RestorePoint(
         gaps = List.copyOf(gaps);
     }
 
-    /** The restore point before, as its writer knew it. The store may no longer have it. */
+    /** The previous restore point, as known to the writer of this one. The store may no longer have it. */
     public Optional<ManifestKey> previous() {
         return Optional.ofNullable(facts.previous)
                 .map(name -> name.split("/", -1))
@@ -45,7 +45,7 @@ public record RestorePoint(
      * @param startedMs when the cut began, in ms since the epoch: it has every record that was acknowledged before
      * @param term an upper bound of the leader epochs that clients may know
      * @param nextProducerId the first producer id that the cluster had not allocated
-     * @param reason why it was made out of turn, such as "before deleting topic orders"; otherwise empty
+     * @param reason why an unscheduled restore point was made, such as "before deleting topic orders"; otherwise empty
      * @param unfinished why it is not complete, a line for each of the first partitions; empty if it is
      * @param previous the key of the restore point before; null for the first
      * @param open the partitions with open transactions
@@ -74,8 +74,9 @@ public record RestorePoint(
     public record Open(TopicId topic, int partition, long offset) {}
 
     /**
-     * The offset before which no later restore point can restore more of a partition than this one. Records from there
-     * on may belong to a transaction that commits later, so they are lost if they are deleted before the next one.
+     * The offset up to which this restore point has everything of a partition that a later one could restore: the first
+     * offset of the oldest open transaction, or else the end offset. Records from there on may belong to a transaction
+     * that commits later, so they are lost if they are deleted before the next restore point.
      */
     public long stableEnd(PartitionId id) {
         for (var each : facts.open) {
@@ -86,7 +87,7 @@ public record RestorePoint(
         return partition(id).end();
     }
 
-    /** Whether this restore point was requested for a reason, possibly among others. */
+    /** Whether {@code reason} is among the reasons for which this restore point was requested. */
     public boolean wasMadeFor(String reason) {
         return List.of(facts.reason.split(", ", -1)).contains(reason);
     }

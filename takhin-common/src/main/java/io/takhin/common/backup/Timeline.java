@@ -29,7 +29,8 @@ public record Timeline(String id, String origin, Set<String> writers, List<Manif
      */
     public Optional<ManifestKey> at(Optional<Long> toMs, boolean incomplete) {
         var point = newest(points().stream(), toMs);
-        // An unfinished copy in another directory has begun from nothing, so it may have less than the restore point.
+        // An unfinished full copy in another directory started empty, so it may have fewer records than the restore
+        // point.
         var ofSameCopy = manifests.stream()
                 .filter(key -> point.isEmpty() || key.copy().equals(point.get().copy()));
         return incomplete ? newest(ofSameCopy, toMs) : point;

@@ -113,7 +113,8 @@ public record ConfigKey(String section, String name, Type type, Setting setting,
     }
 
     /**
-     * The name of the record in this map of which a variable sets a key; empty if it is the variable of no such key.
+     * The name of the record in this map that an environment variable sets a key of; empty if the variable matches no
+     * key of such a record.
      */
     Optional<String> memberNamedBy(String variable) {
         var prefix = variable() + "_";

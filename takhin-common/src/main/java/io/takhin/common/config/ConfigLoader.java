@@ -114,14 +114,17 @@ public final class ConfigLoader {
         for (var key : keys.values()) {
             boolean dev = sources.dev() && !key.setting().dev().isEmpty();
             var text = key.path().equals(DATA_DIRECTORY)
-                    ? atHome(key.defaultValue(sources.dev()), dev)
+                    ? defaultDataDirectory(key.defaultValue(sources.dev()), dev)
                     : key.defaultValue(sources.dev());
             put(key, text, new Origin(dev ? Origin.Kind.DEV : Origin.Kind.DEFAULT, ""));
         }
     }
 
-    /** The state directory of the XDG base directory specification. */
-    private String atHome(String path, boolean dev) {
+    /**
+     * With {@code --dev} and an absolute XDG_STATE_HOME, returns a directory below that (XDG base directory
+     * specification); otherwise {@code path}.
+     */
+    private String defaultDataDirectory(String path, boolean dev) {
         var state = sources.environment().getOrDefault("XDG_STATE_HOME", "");
         return dev && state.startsWith("/") ? state + "/takhin/dev" : path;
     }

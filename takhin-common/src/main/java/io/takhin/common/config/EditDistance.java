@@ -12,7 +12,7 @@ public final class EditDistance {
         return withCase(one.toLowerCase(Locale.ROOT), other.toLowerCase(Locale.ROOT));
     }
 
-    /** The same, but a change of case is an edit. */
+    /** The number of edits between two words, where a change of case counts as an edit. */
     public static int withCase(String a, String b) {
         var row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

@@ -31,7 +31,10 @@ public record HostPort(String host, int port) {
         return new HostPort(host, port);
     }
 
-    /** The number, -1 if it is invalid. Every command gets here, so no stream is used. */
+    /**
+     * Parses a port number; -1 if it is invalid. Every command calls this, so it uses no stream, which would slow down
+     * the start.
+     */
     private static int port(String text) {
         int port = 0;
         for (int i = 0; i < text.length(); i++) {

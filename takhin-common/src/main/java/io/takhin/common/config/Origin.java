@@ -3,7 +3,7 @@ package io.takhin.common.config;
 /**
  * The origin of a value.
  *
- * @param location which: the flag, the variable, or the file with the line; empty for defaults
+ * @param location the flag, the variable, or the file with the line; empty for defaults
  */
 public record Origin(Kind kind, String location) {
 

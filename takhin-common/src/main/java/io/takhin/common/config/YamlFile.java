@@ -86,7 +86,8 @@ public final class YamlFile {
                 return nothing;
             }
             var node = node(parser);
-            // YAML reads lines of key=value as one scalar, and finds a syntax error after the next comment.
+            // Detect a properties file early: YAML reads its key=value lines as one scalar, and reports a syntax error
+            // only after the next comment.
             if (node instanceof Node.Scalar scalar && scalar.text().contains("=")) {
                 problem(node.line(), NOT_YAML);
                 return nothing;

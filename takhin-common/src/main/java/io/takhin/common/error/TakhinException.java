@@ -25,7 +25,7 @@ public final class TakhinException extends RuntimeException {
         return new TakhinException(AdminError.of(code, message));
     }
 
-    /** The same with a cause. */
+    /** Shorthand for a failure that changed nothing, with a cause. */
     public static TakhinException of(ErrorCode code, String message, @Nullable Throwable cause) {
         return new TakhinException(AdminError.of(code, message), cause);
     }

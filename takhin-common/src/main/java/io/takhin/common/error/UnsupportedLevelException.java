@@ -5,7 +5,7 @@ public final class UnsupportedLevelException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    /** With a text for users. */
+    /** Creates the exception with a message for users. */
     public UnsupportedLevelException(String message) {
         super(message);
     }

@@ -8,7 +8,7 @@ public final class DamagedFileException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /** A problem that completes the sentence which begins with the file's path, such as "is missing". */
+    /** Creates the exception. Its message is the file's path followed by {@code problem}, such as "is missing". */
     public DamagedFileException(Path file, String problem) {
         super(file + " " + problem);
     }

@@ -65,7 +65,7 @@ public final class DurableFiles {
             writeFully(channel, ByteBuffer.wrap(content));
             channel.force(true);
         } catch (IOException e) {
-            // On a full disk its blocks are needed.
+            // Free the space of the temporary file, because the disk may be full.
             Files.deleteIfExists(temporary);
             throw e;
         }

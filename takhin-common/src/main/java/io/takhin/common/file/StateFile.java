@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The intact copy with the higher sequence number counts. The copies are overwritten one after the other, so a crash
  * leaves one intact, and a write needs no free space unless the record grows. Callers must not write concurrently.
  *
- * @param isOwn whether a record belongs here; a copy with another one counts as damaged, like that of a file with
- *     another name. Null accepts all
+ * @param isOwn whether a record belongs in this file. A copy with a foreign record counts as damaged, as does a copy
+ *     that was written under another file name. Null accepts all records
  * @param <T> the record; unknown members are ignored when it is read
  */
 public record StateFile<T extends Record>(
@@ -99,7 +99,7 @@ public record StateFile<T extends Record>(
         if (copies.getFirst().sequence == newest.sequence) {
             return Optional.empty();
         }
-        // A killed process may not have synced it.
+        // A killed process may not have synced the newest copy.
         DurableFiles.syncFile(newest.file);
         store(copies.getFirst().file, newest.sequence, newest.json);
         return Optional.of(copies.getFirst().file);

@@ -14,7 +14,7 @@ public final class JsonFormatException extends RuntimeException {
         super(path + ": " + problem);
     }
 
-    /** The same with a cause. */
+    /** Reports a position and a problem, with a cause. */
     public JsonFormatException(String path, String problem, Throwable cause) {
         super(path + ": " + problem, cause);
     }

@@ -57,7 +57,7 @@ public final class RecordJson {
                 .build();
     }
 
-    /** A buffer that announces its growth. */
+    /** A buffer that calls {@code growth} with the additional bytes before it grows. */
     private static final class Buffer extends ByteArrayOutputStream {
         private final @Nullable IntConsumer growth;
 

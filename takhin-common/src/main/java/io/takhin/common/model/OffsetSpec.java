@@ -66,7 +66,10 @@ public record OffsetSpec(Kind kind, long value) implements TextForm {
         return text.indexOf('-') > 0 ? Instant.parse(text).toEpochMilli() : number(text);
     }
 
-    /** Digits only. Java also accepts a sign, with which a user means a relative position. */
+    /**
+     * Parses a number without a sign. {@code Long.parseLong} would accept one, but users mean a relative position by
+     * it.
+     */
     private static long number(String text) {
         if (text.startsWith("+") || text.startsWith("-")) {
             throw new NumberFormatException("unexpected sign: " + text);

@@ -49,7 +49,8 @@ public final class AcceptLoop implements AutoCloseable {
         this.listener = listener;
         this.handler = handler;
         this.failures = failures;
-        // A virtual thread would wait for those of all connections that were accepted before.
+        // A platform thread, because a virtual one would be scheduled after the virtual threads of all earlier
+        // connections.
         this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
     }
 
@@ -85,12 +86,15 @@ public final class AcceptLoop implements AutoCloseable {
         return closed.getCount() == 0;
     }
 
-    /** Stops listening. Accepted connections continue. Then the address is free. Any thread may call. */
+    /**
+     * Stops listening, and frees the address before it returns. Accepted connections stay open. Any thread may call
+     * this.
+     */
     @Override
     public void close() throws IOException {
         closed.countDown();
         listener.close();
-        // The system keeps the address until a call that waits for connections has ended.
+        // The operating system keeps the address bound until the blocked accept call has returned.
         try {
             if (thread.getState() != Thread.State.NEW && !thread.equals(Thread.currentThread())) {
                 thread.join(CLOSE_TIMEOUT);

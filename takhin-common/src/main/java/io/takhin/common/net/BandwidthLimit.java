@@ -29,7 +29,7 @@ public final class BandwidthLimit {
         this(() -> bytesPerSecond, closing);
     }
 
-    /** The same for a limit that can change. A change ends the waits, and cancels what was reserved before it. */
+    /** Creates a limit whose rate can change. A change ends the waits, and cancels the earlier reservations. */
     public BandwidthLimit(LongSupplier bytesPerSecond, CountDownLatch closing) {
         this.rate = bytesPerSecond;
         this.closing = closing;
@@ -48,7 +48,7 @@ public final class BandwidthLimit {
         }
     }
 
-    /** Reserves the time for some bytes; returns the nanoseconds until it begins. */
+    /** Reserves a time slot for sending these bytes; returns the nanoseconds until the slot begins. */
     synchronized long reserve(long bytes, long nowNanos) {
         long bytesPerSecond = rate.getAsLong();
         if (bytesPerSecond != reservedRate) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Limits the open connections of one or several listeners, in total and from each address.
  *
  * <p>A connection is idle while it waits for its client, from the start until the listener says otherwise. At a limit,
- * a new connection replaces an idle one: that of the address with the most idle ones which has been idle for the
- * longest time. So silent connections can't keep out others. If none is idle, the new one is refused. Thread-safe.
+ * a new connection replaces an idle one: the longest idle connection of the address with the most idle connections. So
+ * silent connections can't keep out others. If none is idle, the new one is refused. Thread-safe.
  *
  * @param <S> what all connections from an address have in common
  */

@@ -14,7 +14,7 @@ public final class HandshakeLimit implements AutoCloseable {
 
     private final CompletableFuture<Void> expiry;
 
-    /** Starts the time. The connection is closed when it expires, unless this limit is closed before. */
+    /** Starts the timer. The connection is closed when the timer expires, unless this limit is closed first. */
     public HandshakeLimit(Closeable connection, int timeoutMs) {
         expiry = CompletableFuture.runAsync(
                 () -> {

@@ -16,13 +16,13 @@ public enum PortKind {
     /** The first bytes of the probe: the size, the key and the version of an ApiVersions request. */
     private static final long PROBE = 0x0000_000E_0012_0000L;
 
-    /** How a Raft port answers those. */
+    /** The answer of a Raft port to the probe. */
     private static final long RAFT_ANSWER = 0x7461_6B68_696E_0000L;
 
     private static final int CORRELATION_ID = 0x7461_6B68;
     private static final int HTTP = 0x4854_5450;
 
-    /** The client id of the probe, which ends a request for an HTTP server. */
+    /** The client id of the probe: an empty line, so that an HTTP server sees the end of a request. */
     private static final int EMPTY_LINE = 0x0D0A_0D0A;
 
     private static final int PROBE_BYTES = 18;

@@ -42,7 +42,7 @@ public final class ProviderClient {
 
     private static final int QUOTED_CHARS_MAX = 200;
 
-    /** Kubernetes serves only the second type (RFC 7517, section 8.5.1). */
+    /** The accepted media types of a key set. Kubernetes serves only the second one (RFC 7517, section 8.5.1). */
     private static final String KEY_TYPES = "application/json, application/jwk-set+json";
 
     private final String issuer;
@@ -151,7 +151,7 @@ public final class ProviderClient {
     }
 
     /**
-     * The same from the address for which this client was created.
+     * Requests a JSON Web Key Set directly from the address for which this client was created.
      *
      * @param token a bearer token, null for none
      */
@@ -255,7 +255,10 @@ public final class ProviderClient {
         }
     }
 
-    /** The connection has timeouts only for single reads. Interrupting a virtual thread closes its socket. */
+    /**
+     * Sends a request on a virtual thread to limit its total time, because the connection has timeouts only for single
+     * reads. Interrupting a virtual thread closes its socket.
+     */
     private Response send(String address, Map<String, String> headers, @Nullable String form) {
         var request = new FutureTask<>(() -> exchange(address, headers, form));
         Thread.ofVirtual().name("takhin-oidc-request").start(request);

@@ -3,7 +3,10 @@ package io.takhin.common.record;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Allocates buffers for record batches. Large ones are outside the heap, which a few of them would fill. */
+/**
+ * Allocates buffers for record batches. Large buffers are allocated outside the heap, because a few of them would fill
+ * it.
+ */
 public final class BatchBuffers {
     private BatchBuffers() {}
 
@@ -16,7 +19,7 @@ public final class BatchBuffers {
         return bytes <= BatchFormat.LARGE_BYTES ? ByteBuffer.allocate(bytes) : allocateDirect(bytes);
     }
 
-    /** The same, but outside the heap whatever the capacity. */
+    /** Like {@code allocate}, but the buffer is outside the heap regardless of its capacity. */
     public static ByteBuffer allocateDirect(int bytes) throws IOException {
         try {
             return ByteBuffer.allocateDirect(bytes);

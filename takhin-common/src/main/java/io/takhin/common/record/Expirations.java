@@ -3,39 +3,45 @@ package io.takhin.common.record;
 import java.util.Optional;
 
 /**
- * The tombstones and transaction markers that a log no longer has. It has removed their records before them, but
- * another replica may still have those, and would show them without the tombstone or marker. {@link #followedBy} is the
- * rule for every log or backup that takes batches of several replicas.
+ * The tombstones and transaction markers that a log no longer has. This log first removed the records that they apply
+ * to. Another replica may still have those records, and would show them without the tombstone or marker.
+ * {@link #followedBy} is the rule for every log or backup that takes batches of several replicas.
  *
- * @param endOffset none is missing from this offset on
- * @param hash equal in two logs only if they lack the same ones
+ * @param endOffset no tombstone or marker is missing from this offset on
+ * @param hash equal in two logs only if they lack the same tombstones and markers
  */
 public record Expirations(long endOffset, long hash) {
 
-    /** Those of a log that lacks none, such as the Raft log. */
+    /** The expirations of a log that lacks no tombstone or marker, such as the Raft log. */
     public static final Expirations NONE = new Expirations(0, 0);
 
-    /** Those of batches of unknown origin, which fit no other source. */
+    /** Returns the expirations of batches of unknown origin, which match those of no other source. */
     public static Expirations unknown(int source) {
         return new Expirations(Long.MAX_VALUE, source);
     }
 
-    /** That of one offset. */
+    /** Returns the expiration of the single tombstone or marker at an offset. */
     public static Expirations at(long offset) {
         return new Expirations(offset + 1, mix(offset));
     }
 
-    /** With further ones. The order does not matter. */
+    /** Returns these expirations combined with {@code more}. The order does not matter. */
     public Expirations plus(Expirations more) {
         return new Expirations(Math.max(endOffset, more.endOffset), hash + more.hash);
     }
 
-    /** Those of a log that was rewritten with gaps before an offset; {@code content} identifies the result. */
+    /**
+     * Returns the expirations of the log after it was rewritten with gaps before an offset; {@code content} identifies
+     * the rewritten content.
+     */
     public Expirations rewritten(long offset, long content) {
         return offset == 0 && endOffset == 0 ? this : new Expirations(Math.max(endOffset, offset), mix(hash + content));
     }
 
-    /** Those of the log after it has taken everything from an offset on from a source that lacks none there. */
+    /**
+     * Returns the expirations of the log after it has copied everything from {@code offset} on from a source that lacks
+     * no tombstone or marker in that range.
+     */
     public Expirations before(long offset) {
         if (endOffset <= offset) {
             return this;
@@ -44,8 +50,8 @@ public record Expirations(long endOffset, long hash) {
     }
 
     /**
-     * Those of a log after it continues at an offset with the batches of a source. Empty if it must not, because its
-     * records may need a tombstone or marker that the source lacks.
+     * Returns the expirations of the log after it continues at an offset with the batches of a source. Empty if the log
+     * must not continue that way, because its records may need a tombstone or marker that the source lacks.
      */
     public Optional<Expirations> followedBy(Expirations source, long offset, boolean hasRecords) {
         if (source.endOffset <= offset) {

@@ -25,7 +25,8 @@ public interface SchemaDecoder {
     String toJson(byte[] bytes, int offset, int length);
 
     /**
-     * The same, but gives up with BAD_DATA once decoding has expanded the bytes to about {@code charsMax} characters.
+     * Decodes bytes with a prefix to JSON, but fails with BAD_DATA once decoding has expanded them to about
+     * {@code charsMax} characters.
      */
     default String toJson(byte[] bytes, int offset, int length, int charsMax) {
         return toJson(bytes, offset, length);

@@ -75,13 +75,17 @@ final class FileStore implements ObjectStore {
             Files.deleteIfExists(temporary);
             throw e;
         }
-        // Every level, because another writer may have created a directory and not have synced it yet.
+        // Every directory level is synced, because another writer may have created a directory and not have synced it
+        // yet.
         for (var entry = file; !entry.equals(root); entry = directoryOf(entry)) {
             DurableFiles.syncParent(entry);
         }
     }
 
-    /** A node has to read the reports that root writes when it verifies the backup. */
+    /**
+     * Gives a file that the root user has created to the owner of the store's directory. A node has to read the reports
+     * that root writes when it verifies the backup.
+     */
     private void adopt(Path file) throws IOException {
         if (Files.getAttribute(file, "unix:uid").equals(0)
                 && !Files.getAttribute(root, "unix:uid").equals(0)) {
@@ -97,7 +101,7 @@ final class FileStore implements ObjectStore {
                 Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
                 return;
             } catch (NoSuchFileException | FileAlreadyExistsException e) {
-                // The latter if the directory is deleted while it is created.
+                // FileAlreadyExistsException occurs if the directory is deleted while it is being created.
                 if (renames == RENAMES_MAX) {
                     throw e;
                 }
@@ -113,7 +117,7 @@ final class FileStore implements ObjectStore {
                     Files.deleteIfExists(file);
                 }
             } catch (NoSuchFileException e) {
-                // Complete by now.
+                // The file was completed and renamed in the meantime.
             }
         }
     }
@@ -138,14 +142,14 @@ final class FileStore implements ObjectStore {
         list(directory(prefix.substring(0, slash)), prefix.substring(0, slash), prefix.substring(slash), each);
     }
 
-    /** Lists what is in a directory, if its name starts with {@code start}. */
+    /** Lists the objects under those entries of a directory whose names start with {@code start}. */
     private static void list(Path directory, String key, String start, Consumer<StoredObject> each) throws IOException {
         record Entry(String key, Path file) {}
         var entries = new ArrayList<Entry>();
         for (var file : entries(directory)) {
             var name = String.valueOf(file.getFileName());
             if (name.startsWith(start) && NAME.matcher(name).matches()) {
-                // With the slash, as the order is that of complete keys.
+                // Directories get a trailing slash, so that the entries sort like complete keys.
                 entries.add(new Entry(key + name + (Files.isDirectory(file) ? "/" : ""), file));
             }
         }
@@ -195,7 +199,7 @@ final class FileStore implements ObjectStore {
                 Files.deleteIfExists(empty);
             }
         } catch (DirectoryNotEmptyException e) {
-            // It has other objects.
+            // The directory still has other objects.
         }
     }
 
@@ -242,7 +246,7 @@ final class FileStore implements ObjectStore {
         return directory;
     }
 
-    /** What a directory has; nothing if there is none. */
+    /** Returns the entries of a directory; empty if the directory does not exist. */
     private static List<Path> entries(Path directory) throws IOException {
         var entries = new ArrayList<Path>();
         try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {

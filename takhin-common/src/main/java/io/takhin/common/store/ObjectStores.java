@@ -50,7 +50,7 @@ public final class ObjectStores {
     }
 
     private static URI parsed(String url) {
-        // First, as no message may have what could be a password.
+        // This is checked first, because other error messages quote the URL, and must not show a password.
         if (url.contains("@")) {
             throw invalid("invalid URL: it must not have credentials, which come from the environment or ~/.aws");
         }

@@ -20,11 +20,12 @@ import java.util.function.Supplier;
  *
  * @param state the cluster as this node knows it, also while the backend opens
  * @param backend the open backend; before that it throws NO_LEADER with the reason
- * @param records the records of the open backend; before that its methods throw the same
- * @param groups the consumer groups; throws NO_LEADER until their coordinators have started
- * @param transactions returns the open transactions that this node coordinates; throws the same
+ * @param records the records of the open backend; before that its methods throw NO_LEADER too
+ * @param groups the consumer groups; throws NO_LEADER until the coordinators have started
+ * @param transactions returns the open transactions that this node coordinates; throws NO_LEADER until the coordinators
+ *     have started
  * @param cut makes a consistent cut for a backup; only called while the backend is open
- * @param findInBackup looks for records in the continuous backup; the same applies
+ * @param findInBackup looks for records in the continuous backup; only called while the backend is open
  * @param rules validates topic configs
  * @param decompression checks batches before they are decompressed
  * @param mirrors the mirrors; throws NO_LEADER until they have started

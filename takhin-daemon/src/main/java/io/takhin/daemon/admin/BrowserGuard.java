@@ -18,7 +18,10 @@ record BrowserGuard(Set<String> hosts) {
     /** The values of Sec-Fetch-Site for the node's own web UI, and for addresses that the user has typed. */
     private static final Set<String> OWN_SITES = Set.of("same-origin", "none");
 
-    /** Whether a request was sent by a web page, or by a reverse proxy that marks all its requests like that. */
+    /**
+     * Whether a request was sent by a web page, or by a reverse proxy that marks all its requests as coming from the
+     * web UI.
+     */
     static boolean isFromWebUi(HttpExchange exchange) {
         return exchange.field("Origin").isPresent()
                 || exchange.field("Sec-Fetch-Site").isPresent()

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * Looks up the leader and replicas of many partitions for one reply: once for each data group where
  * {@link Partitions#regularTopics} allows it, and otherwise for each partition. Not thread-safe.
  *
- * @param <T> the result of a lookup; whatever else it has, such as offsets and the leader epoch, may be that of another
+ * @param <T> the result of a lookup; its other fields, such as offsets and the leader epoch, may belong to another
  *     partition
  */
 public final class ByDataGroup<T> {

@@ -33,7 +33,7 @@ public record Call(long deadlineNanos, Caller caller, TopicAccess topics) {
         return new Call(System.nanoTime() + timeout.toNanos(), NODE, TopicAccess.NONE);
     }
 
-    /** The same call of another sender. */
+    /** Returns a call with the same deadline and the given sender. */
     Call by(Permits sender) {
         return new Call(deadlineNanos, sender.caller(), sender);
     }
@@ -63,7 +63,7 @@ public record Call(long deadlineNanos, Caller caller, TopicAccess topics) {
         return await(future, Applied.UNKNOWN);
     }
 
-    /** Waits for a value that changes nothing. */
+    /** Waits for the result of an operation that changes nothing. */
     public <T> T result(CompletableFuture<T> future) {
         return read(future.thenApply(Outcome::done));
     }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kafkaProtocol the security protocol of this node's Kafka listener
  * @param nodeFaults problems of this node that the backend doesn't report, such as those of its disk
- * @param probed completes when they include the first results of the client probe
+ * @param probed completes when {@code nodeFaults} includes the first results of the client probe
  */
 public record ClusterReports(
         ClusterState state,
@@ -100,17 +100,17 @@ public record ClusterReports(
     }
 
     /**
-     * The error with another hint if it may be due to a lost quorum of the metadata group or of a data group. Waiting
-     * does not help then.
+     * Replaces the hint of an error that may be due to a lost quorum of the metadata group or of a data group, because
+     * waiting does not help then.
      */
-    AdminError explained(AdminError error) {
+    AdminError withQuorumHint(AdminError error) {
         if (error.code() != ErrorCode.NO_LEADER && error.code() != ErrorCode.DEADLINE) {
             return error;
         }
         if (isQuorumLost()) {
             return withCause(error, QUORUM_LOST);
         }
-        // The request may not have needed that data group, so a more specific hint stays.
+        // The request may not have needed the affected data group, so a more specific hint is kept.
         boolean vague = error.hint() == null
                 || error.hint().equals(Rejections.WAIT_READY)
                 || error.applied() == Applied.UNKNOWN;
@@ -132,7 +132,10 @@ public record ClusterReports(
         return view.problems().stream().anyMatch(problem -> problem.is(Problem.RAFT_LOG_INCOMPLETE));
     }
 
-    /** Names no files: a node without metadata can't authenticate its clients. */
+    /**
+     * The hint for missing Raft entries. It names no files, because a node without metadata can't authenticate its
+     * clients.
+     */
     private static String missingEntries(ClusterView view) {
         return "a Raft group waits because acknowledged entries may be missing; "
                 + view.nodes().stream()
@@ -163,7 +166,7 @@ public record ClusterReports(
     }
 
     private boolean isQuorumLost() {
-        // A leader proves a majority, also before this node has heard from the other voters itself.
+        // A known leader proves that there is a quorum, even before this node has heard from the other voters itself.
         if (state.cluster().controllerId().isPresent() || isFirstStart()) {
             return false;
         }
@@ -183,7 +186,7 @@ public record ClusterReports(
                 .join();
     }
 
-    /** The same without the client probe. */
+    /** Like {@link #confirm}, but does not wait for the client probe. */
     public void confirmMembers(Duration timeout) {
         state.confirmMembers()
                 .copy()
@@ -233,7 +236,7 @@ public record ClusterReports(
                 .filter(node -> node.voter() && node.alive() && !view.silent().contains(node.id()))
                 .count();
         int quorum = voters / 2 + 1;
-        // Each of these nodes answers, but acknowledges no entries.
+        // A node with stalled storage answers, but acknowledges no entries.
         int stalled = (int) reasons.stream()
                 .filter(reason -> reason.is(Problem.STORAGE_STALLED))
                 .count();
@@ -291,7 +294,7 @@ public record ClusterReports(
         private String failure = "";
         private String fullness = "";
 
-        /** The least number of replicas that a partition can still lose. */
+        /** How many more replicas the most vulnerable partition can lose and still have a quorum. */
         private int tolerance = Integer.MAX_VALUE;
 
         Tally(ClusterView view) {
@@ -317,7 +320,7 @@ public record ClusterReports(
             }
         }
 
-        /** A node that is starting has no partitions to ask. */
+        /** Creates the lookup on first use, because the partitions are not available while the node is starting. */
         private ByDataGroup<Outcome<PartitionStatus>> byGroup() {
             if (byGroup == null) {
                 byGroup = new ByDataGroup<>(partitions.get(), partitions.get()::status);

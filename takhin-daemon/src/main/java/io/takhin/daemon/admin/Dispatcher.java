@@ -91,7 +91,7 @@ final class Dispatcher implements HttpHandler {
             respond(
                     exchange,
                     (keepsCredentials ? ErrorCode.UNAUTHORIZED : e.error().code()).httpStatus(),
-                    states.explained(e.error()));
+                    states.withQuorumHint(e.error()));
         } catch (RuntimeException e) {
             LOG.atError().setCause(e).addKeyValue("path", exchange.path()).log("An admin request failed");
             if (exchange.responded()) {
@@ -138,7 +138,7 @@ final class Dispatcher implements HttpHandler {
             if (BrowserGuard.isFromWebUi(exchange)) {
                 webUi.requireStream(path);
             }
-            // Before it occupies a stream.
+            // Checked before the request counts towards the limit of streams.
             permits.requireAnyTopic();
             streams.serve(exchange, () -> callers.of(exchange));
         } else if (path.equals(NodeReportHandler.PROMETHEUS_PATH)) {
@@ -195,7 +195,7 @@ final class Dispatcher implements HttpHandler {
                 WebUiLimits.requireOwnToken(exchange, request);
             }
             route.rule().check(permits, request);
-            // Not by the path, of which clients can choose any number.
+            // Size estimates are kept by method name, not by path: clients can choose any number of paths.
             var method = route.method().name();
             long reserved = replies.reserve(method, arrival);
             boolean forwarded =
@@ -207,7 +207,7 @@ final class Dispatcher implements HttpHandler {
             }
             var reply = forwarded
                     ? forwarding.call(node.getAsInt(), route.method(), request, call)
-                    : handled(route, request, call);
+                    : handleAndAudit(route, request, call);
             if (route.method().kind() == AdminMethod.Kind.CHANGE) {
                 ChangeRecord.made(audit, permits.caller(), route.method().name(), request, reply);
                 // The change is made, so its reply must not fail.
@@ -218,8 +218,8 @@ final class Dispatcher implements HttpHandler {
         }
     }
 
-    /** Handles a request. If it failed, and may have changed something, that is logged. */
-    private <Q extends Record, R extends Record> R handled(Routes.Route<Q, R> route, Q request, Call call) {
+    /** Handles a request. Writes a failed change to the audit log if it may have been applied. */
+    private <Q extends Record, R extends Record> R handleAndAudit(Routes.Route<Q, R> route, Q request, Call call) {
         try {
             return route.handler().handle(request, call);
         } catch (RuntimeException e) {

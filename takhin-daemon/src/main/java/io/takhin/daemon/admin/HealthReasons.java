@@ -36,7 +36,7 @@ final class HealthReasons {
         return shown;
     }
 
-    /** Cuts between words. */
+    /** Truncates a long message at a word boundary. */
     private static String shortened(String message) {
         var ellipsis = " ...";
         return message.length() <= CHARS_MAX

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** Prevents replies based on incomplete metadata while the node is starting. */
 public final class ReadyCheck {
 
-    /** Longer than an election. */
+    /** How long to wait for the data groups to elect leaders; longer than an election takes. */
     private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private ReadyCheck() {}

@@ -65,7 +65,7 @@ public final class Rejections {
         };
     }
 
-    /** The next step depends on the limit, which the message names if it can be raised. */
+    /** The hint for a size error. The message names the exceeded limit if that limit can be raised. */
     private static String sizeHint(String message) {
         for (var config : List.of("max.message.bytes", "segment.bytes")) {
             if (message.contains(config)) {

@@ -71,7 +71,7 @@ final class ReplyMemory {
         }
     }
 
-    /** Reserves the memory of a reply that another node has written, and returns it. */
+    /** Reserves memory for a reply that another node has serialized, and returns the reply. */
     byte[] counted(String method, byte[] json, long reserved, BytePool.Arrival memory) throws InterruptedIOException {
         long missing = (long) json.length * BUFFER_FACTOR - Math.max(reserved, SMALL_BYTES);
         if (missing > 0) {

@@ -20,7 +20,10 @@ public final class Requests {
     @Limit(of = "JSON of a request to the admin RPC", value = "refused with HTTP status 413")
     public static final int JSON_BYTES_MAX = 1 << 20;
 
-    /** The same for clients that have to log in first, which could otherwise use up the memory for requests. */
+    /**
+     * Maximum size of a request's JSON for clients that have to log in first, in bytes. It keeps them from using up the
+     * memory for requests.
+     */
     @Limit(of = "JSON of a request of a client that has to log in first", value = "refused with HTTP status 413")
     static final int LOGIN_BYTES_MAX = 8 << 10;
 
@@ -42,7 +45,7 @@ public final class Requests {
 
     /**
      * The deadline of a request: the client's timeout or the default, minus a reserve for sending the reply. Otherwise
-     * the client would give up just before it receives an error.
+     * the client would stop waiting just before it receives an error.
      */
     public static Call call(HttpExchange exchange) {
         var text = exchange.field(AdminMethods.TIMEOUT_HEADER);

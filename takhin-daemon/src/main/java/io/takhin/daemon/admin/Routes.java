@@ -101,7 +101,7 @@ final class Routes {
                 (permits, request) -> {
                     permits.requireTopic(ALTER_CONFIGS, request.name());
                     if (request.replicationFactor() != null) {
-                        // As for a reassignment.
+                        // Changing the replication factor needs the same permission as a reassignment.
                         permits.requireCluster(ALTER);
                     }
                 },
@@ -360,7 +360,7 @@ final class Routes {
         return (request, call) -> handler.apply(ports.backend().get()).handle(request, call);
     }
 
-    /** The same for requests that would get incomplete replies until the node is ready. */
+    /** Like {@link #whenOpen}, but also requires that the node is ready, because replies would be incomplete before. */
     private <Q extends Record, R extends Record> UnaryHandler<Q, R> whenReady(
             Function<Backend, UnaryHandler<Q, R>> handler) {
         return (request, call) -> {

@@ -28,7 +28,8 @@ public final class TopicSummaries {
     }
 
     /**
-     * The replicas that partition 0 has, which differ from the requested ones after the cluster has grown or shrunk.
+     * The number of replicas of partition 0. It differs from the requested replication factor after the cluster has
+     * grown or shrunk.
      */
     private static int replicas(Partitions backend, TopicState topic) {
         return backend.replicas(topic.partition(0)) instanceof Outcome.Done<PartitionReplicas>(var found)

@@ -30,7 +30,7 @@ record WebUiLimits(boolean readOnly) {
 
     /** Throws if the web UI may not call a method. */
     void require(AdminMethod<?, ?> method) {
-        // A check makes the node connect to any address.
+        // Checking a mirror makes the node connect to any address, so it does not count as a read.
         if ((method.kind() == AdminMethod.Kind.READ && !method.equals(MirrorMethods.CHECK))
                 || LOGINS.contains(method)) {
             return;

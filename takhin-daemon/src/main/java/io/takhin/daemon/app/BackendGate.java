@@ -37,7 +37,7 @@ final class BackendGate implements ClusterState, Supplier<Backend> {
         this.self = self;
     }
 
-    /** Sets the current state of the start, for users. */
+    /** Sets the description of the current startup step, which users see. */
     void state(String newState) {
         state = newState;
     }

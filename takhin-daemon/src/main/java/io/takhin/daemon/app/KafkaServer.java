@@ -182,7 +182,7 @@ final class KafkaServer implements AutoCloseable {
         return Optional.ofNullable(mirrors).map(Mirrors::lags).orElse(List.of());
     }
 
-    /** What the health says about mirrors; empty without a problem. */
+    /** The mirror problem for the health report; empty if there is none. */
     Optional<String> mirrorProblem() {
         return Optional.ofNullable(mirrors).flatMap(Mirrors::problem);
     }
@@ -322,7 +322,10 @@ final class KafkaServer implements AutoCloseable {
         return checks(backend, nodes, both);
     }
 
-    /** Leaves their shares to mirrors while there are any. The lock makes the newest metadata count. */
+    /**
+     * Resizes the memory for requests, which is smaller while mirrors exist because they take their shares from it.
+     * Synchronized, so that the newest metadata wins.
+     */
     private synchronized void resizeRequestMemory(Backend backend) {
         boolean mirrored = !backend.metadata().control().allMirrors().isEmpty();
         listeners.resizeRequestMemory(Math.min(

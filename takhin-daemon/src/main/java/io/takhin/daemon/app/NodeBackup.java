@@ -108,7 +108,7 @@ final class NodeBackup implements AutoCloseable {
         return Optional.ofNullable(opened).flatMap(Backup::metrics);
     }
 
-    /** What the health says about the backup; empty without a problem. */
+    /** The backup problem for the health report; empty if there is none. */
     Optional<String> problem() {
         return Optional.ofNullable(opened)
                 .flatMap(Backup::problem)

@@ -61,8 +61,8 @@ final class NodeSecurity implements AutoCloseable {
     private final StateFile<Marker> enforced;
     private volatile SecurityState state = SecurityState.NONE;
 
-    /** Found once for each change, because peers poll the health every second. */
-    private volatile List<Acl> doubtfulAcls = List.of();
+    /** The ACLs that may have no effect. Computed once for each change, because peers poll the health every second. */
+    private volatile List<Acl> suspectAcls = List.of();
 
     /** Whether this node joins a cluster that may enforce permissions. */
     private final boolean joins;
@@ -87,7 +87,7 @@ final class NodeSecurity implements AutoCloseable {
         this.data = data;
         this.enforced = Marker.at(data.resolve(SecurityFiles.ENFORCED));
         this.joins = isNew(data) && (certificates.required() || isSecured(configuration.security()));
-        // Used until this node has applied the cluster's metadata.
+        // The state counts as outdated until this node has applied the cluster's metadata.
         access.outdated(true);
         if (joins || enforced.exists()) {
             access.awaitState();
@@ -153,7 +153,7 @@ final class NodeSecurity implements AutoCloseable {
 
     /** The ACLs without an effect, for the health. */
     Optional<String> aclProblem() {
-        return new IneffectiveAcls(state, provider()).problem(doubtfulAcls);
+        return new IneffectiveAcls(state, provider()).problem(suspectAcls);
     }
 
     /** Why changed certificate files of the admin listener are not in use. */
@@ -208,7 +208,7 @@ final class NodeSecurity implements AutoCloseable {
     /**
      * Checks that this node has its certificate, or can issue it again with the CA in this metadata.
      *
-     * @throws IOException if it would need its peers for that, which refuse it
+     * @throws IOException if it could get a certificate only from its peers, which refuse a node without one
      */
     void requireCertificate(MetadataImage image) throws IOException {
         if (image.security().ca() == null && !NodeFiles.isOnlyNode(data)) {
@@ -237,7 +237,7 @@ final class NodeSecurity implements AutoCloseable {
         boolean first = !access.known() && !image.clusterId().isEmpty();
         if (first || !next.equals(state)) {
             state = next;
-            doubtfulAcls = new IneffectiveAcls(next, provider()).candidates();
+            suspectAcls = new IneffectiveAcls(next, provider()).candidates();
             access.update(next);
             remember(next.authorization() == Authorization.ENFORCE);
             changed.run();

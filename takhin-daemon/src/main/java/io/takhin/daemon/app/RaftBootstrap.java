@@ -9,14 +9,14 @@ import io.takhin.daemon.app.settings.LogOptions;
 import io.takhin.daemon.cluster.BackendStart;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
-import io.takhin.daemon.cluster.membership.FirstVoterAdmission;
-import io.takhin.daemon.cluster.membership.JoinListener;
-import io.takhin.daemon.cluster.membership.NodeStatus;
-import io.takhin.daemon.cluster.membership.OwnAddress;
-import io.takhin.daemon.cluster.membership.RemovedMark;
-import io.takhin.daemon.cluster.membership.WaitingGate;
+import io.takhin.daemon.cluster.admission.FirstVoterAdmission;
+import io.takhin.daemon.cluster.admission.JoinListener;
+import io.takhin.daemon.cluster.admission.OwnAddress;
+import io.takhin.daemon.cluster.admission.RemovedMark;
+import io.takhin.daemon.cluster.admission.WaitingGate;
 import io.takhin.daemon.cluster.node.FoundingPermit;
 import io.takhin.daemon.cluster.node.NodeIdentity;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.file.ProcessLimits;
@@ -194,7 +194,10 @@ final class RaftBootstrap implements AutoCloseable {
                 : options;
     }
 
-    /** A remark if the operator has changed the initial voters. Others may have admitted the node with the old ones. */
+    /**
+     * A note for the user if the operator has changed the initial voters. The change is ignored, because other nodes
+     * may have admitted this node with the old list.
+     */
     private String ignoredVoters(RaftOptions options) {
         var configured = settings.voters();
         return configured.isEmpty() || configured.equals(options.initialVoters())

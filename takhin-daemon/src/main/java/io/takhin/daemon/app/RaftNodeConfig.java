@@ -71,7 +71,7 @@ record RaftNodeConfig(Configuration configuration) {
         var voters = identity.map(known -> RaftAddresses.voters(known.initialVoters()))
                 .orElseGet(this::founders);
         if (identity.isEmpty()) {
-            refuseRecordsOfOneNode(data);
+            refuseStandaloneDirectory(data);
             if (!voters.isEmpty()) {
                 RaftAddresses.checkNamed(id, voters);
             }
@@ -112,10 +112,10 @@ record RaftNodeConfig(Configuration configuration) {
     }
 
     /**
-     * On a standalone node, topics are stored in another format; they would be ignored, and the directory would contain
-     * both.
+     * Refuses the directory of a standalone node. Its topics are stored in another format; they would be ignored, and
+     * the directory would contain both formats.
      */
-    private static void refuseRecordsOfOneNode(Path data) {
+    private static void refuseStandaloneDirectory(Path data) {
         if (StandaloneFiles.hasMetadata(data)) {
             throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a standalone node")
                     .withHint("convert it with: takhin init --convert; or start it without --raft and raft.enabled");

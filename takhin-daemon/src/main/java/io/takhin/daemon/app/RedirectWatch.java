@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 final class RedirectWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(RedirectWatch.class);
-    /** The node is isolated once it has known no leader for some time, which no event reports. */
+    /** The polling interval. The node is isolated once it has known no leader for some time, which no event reports. */
     private static final long INTERVAL_MS = 100;
 
-    /** At rest only a disk that hangs causes no event. */
+    /** The polling interval while the backend is at rest. Only a disk that hangs goes without an event then. */
     private static final long INTERVAL_AT_REST_MS = 2000;
 
     private final Backend backend;
@@ -68,7 +68,7 @@ final class RedirectWatch {
     private void set(Optional<String> next) {
         if (!next.equals(current)) {
             current = next;
-            // Before it is logged, because the log may be on a disk that hangs.
+            // Redirects before logging, because the log may be on a disk that hangs.
             redirect.accept(next);
             next.ifPresentOrElse(
                     why -> LOG.atInfo().addKeyValue("reason", why).log("Kafka clients are redirected to other nodes"),

@@ -9,7 +9,7 @@ import io.takhin.daemon.app.health.NodeFaults;
 import io.takhin.daemon.app.logging.DaemonLog;
 import io.takhin.daemon.app.logging.HeapWatch;
 import io.takhin.daemon.app.logging.JournalEncoder;
-import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -130,14 +130,14 @@ public final class Serve {
             }
         } catch (InterruptedException e) {
             var _ = withdraw(hook);
-            // First: interrupting other threads could close their log files.
+            // Closes before restoring the interrupt status: interrupting other threads could close their log files.
             daemon.close();
             Thread.currentThread().interrupt();
         }
         return OptionalInt.of(ErrorCode.INTERNAL.exitCode());
     }
 
-    /** Returns false if the process is already ending, so that the hook runs. */
+    /** Removes the shutdown hook. Returns false if the process is already exiting, in which case the hook runs. */
     private static boolean withdraw(Thread hook) {
         try {
             return Runtime.getRuntime().removeShutdownHook(hook);

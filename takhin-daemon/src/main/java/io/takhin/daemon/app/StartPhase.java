@@ -3,7 +3,7 @@ package io.takhin.daemon.app;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.health.NodeFaults;
-import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.port.ClusterState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,10 +24,10 @@ final class StartPhase {
     private static final long TIMEOUT_S = 20;
     private static final long RECHECK_SECONDS = 1;
 
-    /** A start logs what it waits for at this interval while that changes. */
+    /** How often a starting node logs what it waits for, if the reason has changed. */
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The same while it does not change. */
+    /** How often a starting node logs what it waits for, if the reason is unchanged. */
     private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final NodeFaults faults;

@@ -47,8 +47,8 @@ record Ancestry(Set<String> writers) {
                 .filter(catalog.markers()::containsKey)
                 .limit(WRITERS_KEPT)
                 .forEach(forgotten::remove);
-        // A full store can leave empty markers, which no later marker may name. The newest one follows all the others,
-        // so it keeps them from being taken for those of a clone.
+        // A full store can leave empty markers, which later markers might not list. Keeping the newest writer in the
+        // store, which sorts after all the others, prevents them from being mistaken for the markers of a clone.
         known.reversed().stream().filter(catalog.writers()::contains).limit(1).forEach(forgotten::remove);
         return List.copyOf(forgotten);
     }
@@ -78,7 +78,7 @@ record Ancestry(Set<String> writers) {
                 .filter(ManifestKey::complete)
                 .findFirst();
         if (last.isPresent()) {
-            // If its manifest is damaged, the gaps are counted from the last one that can be read.
+            // If the last restore point's manifest is damaged, gaps are counted from the last readable manifest.
             boolean sameCopy = newest.isPresent()
                     && last.get().copy().equals(newest.get().key().copy());
             gaps.continueAfter(last.get(), sameCopy ? newest : read(reader, last.get()));

@@ -32,7 +32,10 @@ final class AppendGate {
         }
     }
 
-    /** Delays new appends until {@link #release} or for some ms. Completes when the earlier ones have ended. */
+    /**
+     * Delays new appends until {@link #release}, for at most {@code ms}. Completes when the appends in flight have
+     * ended.
+     */
     CompletableFuture<Void> hold(long ms) {
         synchronized (lock) {
             holding = true;

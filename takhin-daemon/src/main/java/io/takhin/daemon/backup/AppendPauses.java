@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses the appends of clients while the last restore point with their topic is stored, so that no record is
- * acknowledged after it. Thread-safe.
+ * Refuses client appends while the last restore point that contains their topic is being stored, so that no record is
+ * acknowledged after that restore point. Thread-safe.
  */
 final class AppendPauses {
 
@@ -55,7 +55,10 @@ final class AppendPauses {
         return drained();
     }
 
-    /** Refuses appends to a topic, or to all, for some ms; completes when the earlier ones have been answered. */
+    /**
+     * Refuses appends to a topic (to all topics if null) for {@code ms}. Completes when the appends in flight have been
+     * answered.
+     */
     CompletableFuture<Void> pause(@Nullable TopicId topic, long ms) {
         if (topic == null) {
             pausedUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);

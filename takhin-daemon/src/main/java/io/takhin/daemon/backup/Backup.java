@@ -266,13 +266,15 @@ public final class Backup implements AutoCloseable {
                     .join();
             boolean needed = isNeededForMajority();
             if (needed) {
-                // The others can't store another restore point, so they must not acknowledge further records.
+                // Without this node, the others can't store another restore point, so they must not acknowledge further
+                // records.
                 pauseAppends(null, RESTORE_POINT_TIMEOUT.toMillis());
             }
             var reason = "before stopping node " + backend.cluster().nodeId();
             awaitRestorePoint(BackupRequest.Flush.ofAllTopics(reason, RESTORE_POINT_TIMEOUT.toMillis()));
             if (needed) {
-                // From now on the pause only has to outlast this node, which may be back soon.
+                // The pause only has to last until this node has stopped. It is shortened because the node may be back
+                // soon.
                 pauseAppends(null, PAUSE_MARGIN.toMillis());
             }
         }

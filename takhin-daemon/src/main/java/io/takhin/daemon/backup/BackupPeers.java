@@ -53,7 +53,7 @@ record BackupPeers(Backend backend, Handler handler) {
         return RecordJson.read(bytes, type, RecordJson.Unknown.IGNORE);
     }
 
-    /** Waits for a reply until a deadline, by {@link System#nanoTime}. */
+    /** Waits for a reply until a deadline, which is a {@link System#nanoTime} value. */
     static <T> T await(Future<T> reply, long deadlineNanos) throws IOException {
         try {
             return reply.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);

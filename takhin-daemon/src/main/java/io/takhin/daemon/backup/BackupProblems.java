@@ -12,12 +12,15 @@ import java.util.function.Supplier;
  */
 final class BackupProblems {
 
-    /** The health report shows a failure once it has lasted three backup intervals, within this and the next bound. */
+    /**
+     * The health report shows a failure once it has lasted three backup intervals, but no sooner than this and no later
+     * than {@code TOLERANCE_MAX}.
+     */
     private static final Duration TOLERANCE_MIN = Duration.ofSeconds(5);
 
     private static final Duration TOLERANCE_MAX = Duration.ofMinutes(5);
 
-    /** The failures of storing restore points or, on another node than the metadata leader, of reaching the store. */
+    /** Tracks failures to store restore points or, on nodes other than the metadata leader, to reach the store. */
     final FailureTracker storing = new FailureTracker("the backup can't be stored");
 
     /** The failures of checks and expiry. */
@@ -27,7 +30,9 @@ final class BackupProblems {
     private final Duration interval;
     private final Supplier<Duration> unanswered;
 
-    /** Takes a supplier of the time for which the oldest request to the store has made no progress. */
+    /**
+     * Creates an instance. {@code unanswered} supplies how long the oldest request to the store has made no progress.
+     */
     BackupProblems(String url, Duration interval, Supplier<Duration> unanswered) {
         this.url = url;
         this.interval = interval;

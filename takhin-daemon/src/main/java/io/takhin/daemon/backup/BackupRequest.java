@@ -21,8 +21,8 @@ sealed interface BackupRequest {
     record Store(FullCopy copy, Upload upload) implements BackupRequest {}
 
     /**
-     * Requests that a node refuse the records of clients for a topic that is about to be deleted, for some ms, so that
-     * its last restore point has all that were acknowledged. The reply is {@link Paused}, once the appends in flight
+     * Requests that a node refuse client appends for {@code ms} to a topic that is about to be deleted, so that the
+     * topic's last restore point has all acknowledged records. The reply is {@link Paused}, once the appends in flight
      * have ended.
      *
      * @param topic null for all topics, before the cluster loses its majority
@@ -32,7 +32,7 @@ sealed interface BackupRequest {
     /**
      * Queries the metadata leader about the restore points. The reply is {@link Progress}.
      *
-     * @param ends whether the reply should have the end offsets of the newest one
+     * @param ends whether the reply should have the end offsets of the newest restore point
      * @param retentionMs the sender's {@code backup.retention}
      */
     record ReadProgress(boolean ends, long retentionMs) implements BackupRequest {}
@@ -42,9 +42,9 @@ sealed interface BackupRequest {
      * {@link Flushed}.
      *
      * @param reason for the manifest, such as "before deleting topic orders"
-     * @param topic their topic; null for all topics
-     * @param partition their partition; -1 for all
-     * @param before the offset after the last one; -1 for the end
+     * @param topic the topic of the records; null for all topics
+     * @param partition the partition of the records; -1 for all
+     * @param before the offset after the last record; -1 for the end
      * @param deletesTopic whether the topic itself is deleted
      * @param waitMs for how long the sender waits
      */
@@ -56,7 +56,7 @@ sealed interface BackupRequest {
             return new Flush(reason, null, -1, -1, false, waitMs);
         }
 
-        /** The same request with another time to wait. */
+        /** Returns a copy of this request with another {@code waitMs}. */
         Flush within(long ms) {
             return new Flush(reason, topic, partition, before, deletesTopic, ms);
         }
@@ -65,8 +65,8 @@ sealed interface BackupRequest {
     /**
      * The state of the backup on the metadata leader.
      *
-     * @param copy the full copy that it writes; null before it has begun
-     * @param retentionMs its {@code backup.retention}
+     * @param copy the full copy that the leader writes; null before it has begun
+     * @param retentionMs the leader's {@code backup.retention}
      */
     record Progress(BackupProgress progress, @Nullable FullCopy copy, List<End> ends, long retentionMs) {}
 
@@ -76,7 +76,7 @@ sealed interface BackupRequest {
     /**
      * The outcome of a {@link Flush}.
      *
-     * @param problem why no restore point has the records; null if one has
+     * @param problem why no restore point has the records; null on success
      */
     record Flushed(@Nullable String problem) {}
 

@@ -29,7 +29,7 @@ final class BackupSearches implements AutoCloseable {
     private final ExecutorService searches = Tasks.pool("takhin-backup-find", SEARCHES_MAX);
     private final Semaphore freeSearches = new Semaphore(SEARCHES_MAX);
 
-    /** {@code threads} read the store in parallel. */
+    /** Creates an instance that uses {@code threads} to read the store in parallel. */
     BackupSearches(
             BackupOptions options,
             Backend backend,
@@ -43,7 +43,7 @@ final class BackupSearches implements AutoCloseable {
         this.threads = threads;
     }
 
-    /** Runs a {@link GivenUpSearch}. */
+    /** Runs a {@link DiscardedRecordsSearch}. */
     CompletableFuture<Outcome<BackupFind.Reply>> find(BackupFind.Request request) {
         if (!freeSearches.tryAcquire()) {
             return CompletableFuture.completedFuture(
@@ -59,9 +59,9 @@ final class BackupSearches implements AutoCloseable {
                         threads);
                 var writers =
                         image.control().configsOf(ClusterControl.BACKUP_WRITERS).keySet();
-                return Outcome.done(
-                        new GivenUpSearch(options.url(), reader, cluster, Backup.metadataOf(image, Map.of()), writers)
-                                .run(request));
+                return Outcome.done(new DiscardedRecordsSearch(
+                                options.url(), reader, cluster, Backup.metadataOf(image, Map.of()), writers)
+                        .run(request));
             } catch (IOException | TakhinException e) {
                 return Outcome.reject(Rejection.Reason.STORAGE_FAILED, options.url() + ": " + e.getMessage());
             } finally {

@@ -49,7 +49,10 @@ final class BackupSession {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupSession.class);
 
-    /** A store whose newest restore point is this many intervals old accepts the writes of no other cluster either. */
+    /**
+     * If the newest restore point is this many backup intervals old, no other cluster can be writing to the store
+     * either.
+     */
     private static final int STALLED_INTERVALS = 3;
 
     private static final int GAPS_SHOWN = 10;
@@ -163,8 +166,9 @@ final class BackupSession {
     }
 
     /**
-     * Runs expiry although the marker could not be stored, because the store may be full. Without the marker, the
-     * original of a clone can't notice it and protect their common past, so nothing expires while anybody writes.
+     * Runs expiry although the marker could not be stored, because the store may be full. If this cluster is a clone,
+     * the original can't notice it without the marker, and so can't protect their common past. Therefore nothing
+     * expires while any cluster is still storing restore points.
      */
     private void freeSpace(Optional<RestorePoint> newest, IOException failure) {
         long stalledMs = settings.clock.millis()
@@ -213,7 +217,8 @@ final class BackupSession {
             throw end("the store has lost objects of the backup; they are stored again");
         }
         if (Reports.isSuperseded(store, id)) {
-            // Further manifests of this writer would count as the past of the clone, and be hidden by its own.
+            // Further manifests of this writer would count as the clone's past, and be hidden by the clone's own
+            // manifests.
             throw end("another cluster with the same id writes to the backup; a new timeline begins");
         }
     }
@@ -254,9 +259,9 @@ final class BackupSession {
     }
 
     /**
-     * Stores a restore point that may be the last one with some topics, which are about to be deleted. Only until then
-     * can their lost objects be stored again, so they are checked. The check comes second, because a slow or failing
-     * one must not keep the pending records from being stored.
+     * Stores a restore point that may be the last to contain the topics in {@code deleted}, which are about to be
+     * deleted. Their objects are checked, because lost ones can be stored again only while the topics exist. The check
+     * comes second, because a slow or failing check must not keep the pending records from being stored.
      */
     void storeRestorePoint(String reason, Set<TopicId> deleted) throws IOException {
         if (deleted.isEmpty()) {

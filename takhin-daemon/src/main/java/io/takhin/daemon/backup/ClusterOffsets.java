@@ -116,7 +116,7 @@ record ClusterOffsets(Backend backend, BackupPeers peers, TopicConfigRules rules
                 .mapToLong(LeaderShow.GroupLeader::term)
                 .max()
                 .orElse(0);
-        // No leader epoch exceeds their sum.
+        // No leader epoch exceeds the sum of the highest term and the highest epoch base.
         int epochBase = image.topics().stream()
                 .flatMap(topic -> topic.generations().runs().stream())
                 .mapToInt(run -> run.generation().epochBase())

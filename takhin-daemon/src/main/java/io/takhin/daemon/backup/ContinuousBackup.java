@@ -93,7 +93,10 @@ final class ContinuousBackup implements AutoCloseable {
      */
     private record Reported(BackupProgress progress, Map<PartitionId, Long> ends, long nanos) {}
 
-    /** Takes the clocks of restore points and of the schedule. The deadlines of waits use the system's. */
+    /**
+     * Creates the backup. {@code clock} timestamps restore points, and {@code nanos} drives the schedule. Deadlines of
+     * waits use the system clock.
+     */
     ContinuousBackup(
             BackupOptions options, ClusterOffsets offsets, LocalLogs logs, InstantSource clock, LongSupplier nanos) {
         this.options = options;
@@ -135,10 +138,10 @@ final class ContinuousBackup implements AutoCloseable {
         try {
             long pauseNanos = Math.min(TICK.toNanos(), cluster.leads() ? lead() : follow());
             if (problems.storing.failure().isPresent()) {
-                // A check that has failed for the same reason is repeated at once.
+                // Storing works again, so a check that may have failed for the same reason is retried at once.
                 maintenanceNanos = nanos.getAsLong();
             }
-            problems.storing.works();
+            problems.storing.recordSuccess();
             backoff = TICK;
             return pauseNanos;
         } catch (IOException | RuntimeException e) {
@@ -163,7 +166,7 @@ final class ContinuousBackup implements AutoCloseable {
         try {
             write(current);
         } finally {
-            // Also after a failure: the store may be full until something expires.
+            // Maintenance also runs after a failure, because the store may be full until something expires.
             maintainIfDue(current);
         }
         return pointNanos - nanos.getAsLong();
@@ -235,12 +238,12 @@ final class ContinuousBackup implements AutoCloseable {
         return opened;
     }
 
-    /** Waits until no check is running, or for a time. */
+    /** Waits until no check is running, for at most {@code timeout}. */
     void awaitMaintenance(Duration timeout) {
         try {
             BackupPeers.await(maintenance, System.nanoTime() + timeout.toNanos());
         } catch (IOException e) {
-            // A large backup is checked while the next restore points are stored.
+            // Checking a large backup takes longer. The check continues while the next restore points are stored.
         }
     }
 
@@ -254,7 +257,7 @@ final class ContinuousBackup implements AutoCloseable {
             maintenance = checks.submit(() -> {
                 try {
                     current.maintenance().run();
-                    problems.maintaining.works();
+                    problems.maintaining.recordSuccess();
                 } catch (IOException | RuntimeException e) {
                     problems.maintaining.fails(e, System.nanoTime());
                 }
@@ -273,7 +276,7 @@ final class ContinuousBackup implements AutoCloseable {
             session = null;
             gaps = new GapLog();
         }
-        problems.maintaining.works();
+        problems.maintaining.recordSuccess();
         expiry.restart();
         flushes.refuse();
         long nowNanos = nanos.getAsLong();

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 record Expiry(BackupReader reader, Set<String> own, FullCopy current) {
 
     /**
-     * The time between two consecutive restore points adds at most this much to their age, or two backup intervals if
-     * that is longer.
+     * When the age of a restore point is computed, the time between two consecutive restore points counts as at most
+     * this duration, or two backup intervals if that is longer.
      */
     private static final Duration STEP_MAX = Duration.ofHours(1);
 

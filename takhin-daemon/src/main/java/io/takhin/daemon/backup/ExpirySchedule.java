@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 final class ExpirySchedule {
 
     /**
-     * How many times per retention period expiry runs and a new chain of manifests begins, at least. A chain is a full
-     * manifest and the deltas that follow it, and can only expire as a whole.
+     * The minimum number of times per retention period that expiry runs and a new chain of manifests begins. A chain is
+     * a full manifest and the deltas that follow it, and can only expire as a whole.
      */
     static final int EXPIRIES = 24;
 
@@ -32,7 +32,7 @@ final class ExpirySchedule {
     private volatile long dueNanos;
     private volatile long postponedUntilNanos;
 
-    /** Takes {@code backup.retention} and a monotonic clock. */
+    /** Creates a schedule from {@code backup.retention} and a monotonic clock. */
     ExpirySchedule(Duration retention, LongSupplier nanos) {
         this.interval = Collections.min(List.of(INTERVAL_MAX, retention.dividedBy(EXPIRIES)));
         this.nanos = nanos;
@@ -55,7 +55,7 @@ final class ExpirySchedule {
         return nowNanos - dueNanos >= 0 && nowNanos - postponedUntilNanos >= 0;
     }
 
-    /** Expiry has run. */
+    /** Records that expiry has run. */
     void done() {
         dueNanos = nanos.getAsLong() + interval.toNanos();
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Remembers since when a repeated task fails, and logs when that begins and ends. Thread-safe. */
+/** Tracks since when a repeated task has been failing, and logs when the failures begin and end. Thread-safe. */
 final class FailureTracker {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailureTracker.class);
@@ -16,27 +16,30 @@ final class FailureTracker {
     private volatile @Nullable Failure failure;
 
     /**
-     * A task that has failed ever since some time.
+     * An uninterrupted series of failures of the task.
      *
-     * @param sinceNanos by {@link System#nanoTime}
+     * @param sinceNanos when the series began, as a {@link System#nanoTime} value
      * @param reason the last error
      */
     record Failure(long sinceNanos, String reason) {}
 
-    /** Takes what to say about a failure, such as "the backup can't be stored". */
+    /** Creates a tracker. {@code what} is the message for a failure, such as "the backup can't be stored". */
     FailureTracker(String what) {
         this.what = what;
     }
 
-    /** The task has succeeded. */
-    synchronized void works() {
+    /** Records that the task has succeeded. */
+    synchronized void recordSuccess() {
         if (failure != null) {
             failure = null;
             LOG.atInfo().log("the backup continues");
         }
     }
 
-    /** The task has failed, after it had made no progress since a time by {@link System#nanoTime}. */
+    /**
+     * Records a failure of the task, which has made no progress since {@code sinceNanos}, a {@link System#nanoTime}
+     * value.
+     */
     synchronized void fails(Exception problem, long sinceNanos) {
         LOG.atDebug().setCause(problem).log(what);
         var before = failure;

@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests for a restore point out of turn, on the metadata leader. All that arrive while one is being stored share
- * the next one. Thread-safe.
+ * The requests for an unscheduled restore point, on the metadata leader. All requests that arrive while a restore point
+ * is being stored share the next one. Thread-safe.
  */
 final class Flushes {
 
@@ -32,7 +32,10 @@ final class Flushes {
 
     private static final long ATTEMPT_MS = 1500;
 
-    /** The restore points that a request waits for. If the first shows damage, the second follows a check. */
+    /**
+     * The maximum number of restore points that a request waits for. If the first reveals damage, the second is stored
+     * after a check.
+     */
     private static final int POINTS_MAX = 2;
 
     /** Trims of the partitions of a topic belong to one command if there is at most this much time between them. */
@@ -43,13 +46,21 @@ final class Flushes {
     private final Runnable wakeUp;
     private final AtomicBoolean deletion = new AtomicBoolean();
 
-    /** The partitions that were trimmed after the newest restore point. Their next trim needs another one. */
+    /**
+     * The partitions that were trimmed after the newest restore point. Trimming one of them again needs a new restore
+     * point.
+     */
     private final Map<PartitionId, ManifestKey> trimmed = new ConcurrentHashMap<>();
 
-    /** The trims that have last timed out; null if a restore point was stored since. Guarded by this. */
+    /**
+     * The trims whose wait timed out most recently; null if a restore point was stored since. Guarded by {@code this}.
+     */
     private @Nullable TimedOut timedOut;
 
-    /** The partitions of a topic whose trims have shared one wait in vain, and when the last one was answered. */
+    /**
+     * The partitions of a topic whose trims shared a wait that timed out, and when the last of these trims was
+     * answered.
+     */
     private record TimedOut(TopicId topic, Set<Integer> partitions, long nanos) {}
 
     /** The requests that the next restore point will answer; null if there are none. Guarded by this. */
@@ -71,7 +82,7 @@ final class Flushes {
         void run(String reason, Set<TopicId> deleted) throws IOException;
     }
 
-    /** Takes the action that makes the writer's thread call {@link #serve}. */
+    /** Creates an instance. {@code wakeUp} makes the writer's thread call {@link #serve}. */
     Flushes(Backend backend, LocalLogs logs, Runnable wakeUp) {
         this.backend = backend;
         this.logs = logs;
@@ -88,13 +99,14 @@ final class Flushes {
     BackupRequest.Flushed flush(
             BackupRequest.Flush request, Supplier<Optional<RestorePoint>> newest, GapLog gaps, Optional<String> failure)
             throws IOException {
-        // A store that was failing may be back, which one short attempt shows.
+        // A store that was failing may have recovered, so one short attempt is made.
         long waitMs = failure.isPresent() ? Math.min(request.waitMs(), ATTEMPT_MS) : request.waitMs();
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
         var topic = Optional.ofNullable(request.topic()).flatMap(backend.metadata()::topic);
         var deleted = topic.filter(_ -> request.deletesTopic());
         deleted.ifPresent(known -> gaps.deleting(known.id(), known.name()));
-        // The backup is about to hold the last copy of a deleted topic, so that always needs a check of the store.
+        // The backup is about to hold the only copy of a deleted topic, so a deletion always needs a check of the
+        // store.
         boolean needsNew = topic.isEmpty() || (deleted.isPresent() && failure.isEmpty());
         var late = new BackupRequest.Flushed(
                 failure.orElse("timed out after " + request.waitMs() + " ms waiting for the backup"));
@@ -160,8 +172,8 @@ final class Flushes {
     }
 
     /**
-     * Whether a trim follows one of another partition that has waited in vain. If each partition waited again, the
-     * command would time out with only some of them trimmed.
+     * Whether a trim follows a trim of another partition of the topic whose wait has timed out. If each partition
+     * waited again, the command would time out with only some of them trimmed.
      */
     private synchronized boolean sharesTimeout(BackupRequest.Flush request) {
         var last = timedOut;
@@ -177,9 +189,9 @@ final class Flushes {
     }
 
     /**
-     * Whether a restore point has all records of the topic, or was made for a trim of it and has those of the request.
-     * It is not enough that any restore point has the latter: other partitions may be trimmed next, and no restore
-     * point would then have the whole topic as it was before.
+     * Whether a restore point has all records of the topic, or was made for a trim of the topic and has the records of
+     * the request. For any other restore point the records of the request are not enough: other partitions may be
+     * trimmed next, and no restore point would then have the whole topic as it was before.
      */
     private boolean covers(RestorePoint point, TopicState topic, BackupRequest.Flush request, long deadline) {
         boolean madeForIt = request.partition() >= 0
@@ -217,7 +229,7 @@ final class Flushes {
         return waiting.stored;
     }
 
-    /** Whether the deletion of a topic has been let through since the last call. */
+    /** Whether a topic deletion has been allowed to proceed since the last call. */
     boolean takeDeletion() {
         return deletion.getAndSet(false);
     }

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuardedBackend extends ForwardingBackend {
 
-    /** A caller with a short timeout gets an unknown outcome rather than a gap in the backup. */
+    /**
+     * The minimum wait for a restore point. A caller with a short timeout gets an unknown outcome rather than a gap in
+     * the backup.
+     */
     private static final long FLUSH_MS_MIN = 3000;
 
     /** How long a change without a restore point is remembered, for the reply to its request. */
@@ -175,7 +178,8 @@ final class GuardedBackend extends ForwardingBackend {
     }
 
     /**
-     * Makes a change after a restore point, which gets half of the caller's time, but at least {@link #FLUSH_MS_MIN}.
+     * Waits for a restore point, and then makes a change. The wait gets half of the caller's timeout, but at least
+     * {@link #FLUSH_MS_MIN}.
      */
     private <T> CompletableFuture<T> after(
             Optional<BackupRequest.Flush> request,

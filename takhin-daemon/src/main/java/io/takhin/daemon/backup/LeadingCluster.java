@@ -122,7 +122,7 @@ final class LeadingCluster implements BackupSession.Cluster {
                     return result;
                 }
             } catch (IOException e) {
-                // That node reports the reason itself.
+                // The partition's leader reports the reason itself.
                 node(leader).bypassedUntilNanos = System.nanoTime() + BYPASS.toNanos();
             }
         }
@@ -138,7 +138,7 @@ final class LeadingCluster implements BackupSession.Cluster {
         return nodes.computeIfAbsent(id, _ -> new Node(newLimit.get()));
     }
 
-    /** The size of an upload is only known afterwards, so it delays the next one. */
+    /** The size of an upload is known only afterwards, so the bandwidth limit delays the next upload. */
     private Upload.Result limited(Node node, BlockingCall<Upload.Result> upload) throws IOException {
         node.uploads.acquireUninterruptibly();
         try {

@@ -79,7 +79,8 @@ final class LocalLogs {
     }
 
     private ConsistentCut.Offsets offsets(Map<Integer, List<PartitionId>> byGroup, long deadline) {
-        // Read before the barriers, after which the logs must have reached them.
+        // The replicated end offsets are read before the barriers, so the logs must have reached them after the
+        // barriers.
         var ends = new HashMap<PartitionId, Long>();
         byGroup.values().stream()
                 .flatMap(List::stream)
@@ -108,7 +109,7 @@ final class LocalLogs {
         return result;
     }
 
-    /** The status of a log, unless it lacks offsets of the replicated state. */
+    /** Returns the status of a log, or a rejection if the log lacks offsets that the replicated state has. */
     private Outcome<PartitionStatus> status(PartitionId id, long endOffsetMin) {
         return backend.status(id)
                 .flatMap(status -> status.highWatermark() >= endOffsetMin
@@ -125,7 +126,8 @@ final class LocalLogs {
             ConsistentCut.Offsets result,
             Map<Map<String, String>, Map<String, String>> cache) {
         var status = status(id, endOffsetMin);
-        // After the status: a partition that has just changed its data group is then noticed by the caller.
+        // The topic is read after the status, so that the caller notices a partition that has just changed its data
+        // group.
         var topic = backend.metadata().topic(id.topicId());
         if (status instanceof Outcome.Rejected<PartitionStatus>(var rejection)) {
             result.problems().add(rejection.message());
@@ -164,7 +166,7 @@ final class LocalLogs {
             @Nullable Integer previous;
             try {
                 reading.fill();
-                // Afterwards, so that a log that was replaced before the records were read is noticed.
+                // Called after the records are read, in order to notice a log that was replaced before the read.
                 previous = reading.previous();
             } catch (IOException e) {
                 return Upload.Result.unreadable(String.valueOf(e.getMessage()));

@@ -31,7 +31,7 @@ final class MeteredStore implements ObjectStore {
     private long windowBytes;
     private long bytesPerSecond;
 
-    /** When the request that failed last had begun; null after a request has succeeded. */
+    /** The start time of the request that failed last; null after a request has succeeded. */
     private @Nullable Long failedSinceNanos;
 
     /**
@@ -90,7 +90,10 @@ final class MeteredStore implements ObjectStore {
                 .orElse(0));
     }
 
-    /** When the last request began if it has failed, which may have taken minutes; otherwise now. */
+    /**
+     * Returns the start time of the last request if it failed, because failing may have taken minutes. Otherwise
+     * returns the current time.
+     */
     synchronized long failingSinceNanos() {
         return failedSinceNanos == null ? System.nanoTime() : failedSinceNanos;
     }

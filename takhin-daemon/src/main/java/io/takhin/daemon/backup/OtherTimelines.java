@@ -16,7 +16,7 @@ record OtherTimelines(int count, Optional<Timeline> active) {
     static final OtherTimelines NONE = new OtherTimelines(0, Optional.empty());
 
     /**
-     * Finds them in a catalog.
+     * Finds the other timelines in a catalog.
      *
      * @param own the ids of this cluster's writers
      * @param sinceMs a timeline with a later manifest counts as active, in ms since the epoch

@@ -23,25 +23,30 @@ final class Repairs {
     private boolean checking;
     private @Nullable String unreadable;
 
-    /** Count the requests for a restore point without the damage: all, those that the writer has, and those done. */
+    /**
+     * Counts the requests for a restore point without the damage. {@code stored} counts how many of them are fulfilled.
+     */
     private long requested;
 
     private long stored;
 
-    /** A check has found damage, and is about to store objects again. */
+    /** Records that a check has found damage, and is about to store objects again. */
     synchronized void found(String damage) {
         LOG.atWarn().addKeyValue("reason", damage).log("the store has lost objects of the backup; storing them again");
         problem = "the newest restore point is damaged, and is being repaired: " + damage;
         checking = true;
     }
 
-    /** An object can't be stored again, because the log no longer has the same records. */
+    /**
+     * Requests a new copy of a partition. Called when an object can't be stored again, because the log no longer has
+     * the same records.
+     */
     synchronized void copyAgain(PartitionId partition) {
         partitions.add(partition);
         requested++;
     }
 
-    /** The store has returned an error instead of the object with this key. */
+    /** Records that the store has returned an error instead of the object with this key. */
     synchronized void failedToRead(String key) {
         unreadable = key;
     }
@@ -51,13 +56,13 @@ final class Repairs {
         return Optional.ofNullable(unreadable);
     }
 
-    /** A manifest of the current chain is lost. */
+    /** Requests a new chain of manifests, because a manifest of the current chain is lost. */
     synchronized void restartChain() {
         chain = true;
         requested++;
     }
 
-    /** A check has ended, and has either repaired what it found or asked for another restore point. */
+    /** Records that a check has ended, and has either repaired what it found or requested another restore point. */
     synchronized void checked() {
         checking = false;
         clearIfRepaired();
@@ -74,7 +79,7 @@ final class Repairs {
         return requested;
     }
 
-    /** A restore point was stored after {@link #apply} had returned this number. */
+    /** Records that a restore point was stored after {@link #apply} had returned {@code handled}. */
     synchronized void stored(long handled) {
         stored = handled;
         clearIfRepaired();

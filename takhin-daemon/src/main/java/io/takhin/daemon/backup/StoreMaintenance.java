@@ -41,7 +41,10 @@ final class StoreMaintenance {
     private final Repairs repairs = new Repairs();
     private final long firstExpiryNanos;
 
-    /** How often manifests were found lost, and how many of those losses a check has followed. */
+    /**
+     * Counts how often manifests were found lost. {@code lossesChecked} is the count at the start of the last completed
+     * check.
+     */
     private final AtomicLong losses = new AtomicLong();
 
     private volatile long lossesChecked;
@@ -50,7 +53,10 @@ final class StoreMaintenance {
     private volatile long checkedMs;
     private volatile long checkNanos;
 
-    /** Takes a thread-safe supplier of the newest restore point in the full copy. The first check is due at once. */
+    /**
+     * Creates an instance. {@code newest} supplies the newest restore point in the full copy, and must be thread-safe.
+     * The first check is due at once.
+     */
     StoreMaintenance(
             BackupSession.Cluster cluster,
             BackupSession.Settings settings,
@@ -73,7 +79,10 @@ final class StoreMaintenance {
         return listed;
     }
 
-    /** The store has lost a manifest, so it may have gone back in time and lack the records that this named. */
+    /**
+     * Records that the store has lost a manifest. The store may have reverted to an earlier state, and lack the records
+     * that the manifest named.
+     */
     void manifestLost() {
         losses.incrementAndGet();
     }

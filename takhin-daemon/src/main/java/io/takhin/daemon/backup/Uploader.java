@@ -26,7 +26,7 @@ final class Uploader implements AutoCloseable {
     private final BackupOptions options;
     private final ExecutorService threads = Tasks.pool("takhin-backup-upload", UPLOADS);
 
-    /** Bounds the queue of the threads, if the leader has given up on earlier requests. */
+    /** Bounds the queue of the upload threads, which grows if the leader has stopped waiting for earlier requests. */
     private final Semaphore accepted = new Semaphore(2 * UPLOADS);
 
     /** The writer whose marker this node has found in its own store. */

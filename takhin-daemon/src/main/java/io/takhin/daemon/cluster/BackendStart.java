@@ -1,10 +1,10 @@
 package io.takhin.daemon.cluster;
 
 import io.takhin.common.error.UnsupportedLevelException;
+import io.takhin.daemon.cluster.admission.KnownIncarnations;
+import io.takhin.daemon.cluster.admission.PeerRegistry;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.group.RaftGroupReplicas;
-import io.takhin.daemon.cluster.membership.KnownIncarnations;
-import io.takhin.daemon.cluster.membership.PeerRegistry;
-import io.takhin.daemon.cluster.membership.RemovedMark;
 import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.NodeEnvironment;
 import io.takhin.daemon.cluster.node.NodeIdentity;
@@ -47,7 +47,9 @@ public final class BackendStart {
         }
     }
 
-    /** The same in any environment, which stays open after a failure. */
+    /**
+     * Restores the directory's state and joins the cluster in the given environment, which stays open after a failure.
+     */
     public static RaftBackend open(
             RaftOptions options, RaftPorts ports, NodeEnvironment environment, LogStore.Progress progress)
             throws IOException {
@@ -55,7 +57,7 @@ public final class BackendStart {
         var identity = NodeIdentity.claim(options);
         var hosted = HostedDataGroups.in(options.directory(), identity.dataGroups());
         var before = new RaftGroupIds(options.clusterId(), hosted.open(), identity.epoch());
-        // Ratis would open their logs.
+        // The files of incomplete or removed replicas are deleted first, because Ratis would open their logs.
         for (int number : hosted.remnants()) {
             environment.store(before).delete(number);
         }
@@ -79,7 +81,8 @@ public final class BackendStart {
         environment.serve(registry, handler);
         var replicas = new RaftGroupReplicas(options, ports, ids, environment, events);
         ports.space().check();
-        // The configs in the snapshots may be outdated. MaintenanceTasks lets compaction begin.
+        // Compaction is disabled, because the configs in the snapshots may be outdated. MaintenanceTasks enables it
+        // later.
         ports.logs().compactOnlyIf(_ -> false);
 
         replicas.restore(progress);

@@ -2,16 +2,16 @@ package io.takhin.daemon.cluster;
 
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.daemon.cluster.admission.PeerRegistry;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.membership.MemberMonitor;
-import io.takhin.daemon.cluster.membership.NodeStatus;
-import io.takhin.daemon.cluster.membership.PeerRegistry;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
+import io.takhin.daemon.cluster.status.MemberMonitor;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.placement.ReplicaSet;
@@ -65,7 +65,10 @@ record ClusterStatus(
                 silent());
     }
 
-    /** A long election timeout delays what the cluster does about a node that hangs, but not the report. */
+    /**
+     * Returns the members that have been silent for {@code SILENCE_MIN}. The limit is fixed, so that a long election
+     * timeout delays the cluster's reaction to a node that hangs, but not the report.
+     */
     private Set<Integer> silent() {
         return monitor.statuses().stream()
                 .map(NodeStatus::nodeId)
@@ -134,7 +137,8 @@ record ClusterStatus(
                         "node " + member.nodeId() + " is starting or stopping, and serves no clients" + lag(member)));
             }
             for (var problem : member.condition().problems()) {
-                // This node has the same metadata, and knows sooner that the pause has ended.
+                // These problems of other nodes are skipped: this node has the same metadata, and knows sooner that a
+                // pause of deletions has ended.
                 if (!problem.is(Problem.DELETION_PAUSED)
                         && !problem.is(Problem.COPIES_KEPT)
                         && !problem.is(Problem.DEFAULTS_MISMATCH)) {
@@ -181,7 +185,7 @@ record ClusterStatus(
         return groups.metadata().members().stream().anyMatch(member -> member.id() == nodeId);
     }
 
-    /** The problem that a data group with partitions is placed on fewer nodes than could have a replica. */
+    /** Returns a problem if a data group with partitions has fewer replicas than it should and could have. */
     private Optional<Health.Reason> shortage(DataGroupPlacement placement) {
         var control = groups.image().control();
         int wanted = placement.replicasAmong((int) groups.metadata().membership().voters().stream()
@@ -197,7 +201,8 @@ record ClusterStatus(
     }
 
     /**
-     * The problem that a data group has lost its majority, which is possible while the metadata group still has one.
+     * Returns a problem if a data group has lost its majority, which is possible while the metadata group still has
+     * one.
      */
     private Optional<Health.Reason> lostMajority(DataGroupPlacement placement) {
         return ReplicaSet.of(placement, locations.of(placement.group()).members(), monitor::alive, this::isMember)
@@ -237,10 +242,13 @@ record ClusterStatus(
                 : "";
     }
 
-    /** Whether a data group can't have a leader now, or was given up. The node serves the others. */
+    /**
+     * Whether a data group can't have a leader now, or was abandoned by a recovery. The node still serves the other
+     * data groups.
+     */
     private boolean isLost(String group) {
         return groups.image().control().placed(RaftGroupIds.dataNumber(group)).stream()
-                .anyMatch(placement -> placement.isGivenUp()
+                .anyMatch(placement -> placement.isAbandoned()
                         || ReplicaSet.of(
                                         placement,
                                         locations.of(placement.group()).members(),

@@ -6,9 +6,9 @@ import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
-import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.cluster.topic.TopicPlacement;
 import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.replica.DataCommand;
@@ -54,7 +54,10 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     private final PacedTasks paced;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
-    /** The data groups whose topics matched the metadata in the last run of {@link #reconcile}, which owns this. */
+    /**
+     * The data groups whose topics matched the metadata in the last run of {@link #reconcile}. Only that method
+     * accesses this field.
+     */
     private Map<Integer, Reconciled> reconciled = Map.of();
 
     private record Reconciled(long metadataIndex, DataGroupImage image) {
@@ -103,7 +106,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 () -> each(groups.data().stream(), ReplicaMaintenance::recover));
         onChange("open and remove replicas", hosting);
         every(Duration.ofSeconds(1), "place topics", this::reconcile);
-        always(
+        everyFixed(
                 options.tuning().snapshotInterval(),
                 "take snapshots",
                 () -> groups.all()
@@ -119,7 +122,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                         .forEach(group -> group.states().snapshot()));
         scanEvery(options.tuning().retentionInterval(), "retention", this::retain);
         scanEvery(options.tuning().retentionInterval(), "forget producers", this::forget);
-        always(ProducerMemory.CHECK_INTERVAL, "free memory of producers", this::freeProducerMemory);
+        everyFixed(ProducerMemory.CHECK_INTERVAL, "free memory of producers", this::freeProducerMemory);
         threads.every(PacedTasks.TICK, paced::tick);
     }
 
@@ -146,8 +149,11 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         paced.add(interval, intervalAtRest, new SerialTask(what, task, threads.work())::start);
     }
 
-    /** Runs a task that depends on records instead of the cluster's state, so its interval is the same at rest. */
-    private void always(Duration interval, String what, Runnable task) {
+    /**
+     * Runs a task at a fixed interval, even while the cluster is at rest, because it depends on records and not on the
+     * cluster's state.
+     */
+    private void everyFixed(Duration interval, String what, Runnable task) {
         threads.every(interval, new SerialTask(what, task, threads.work())::start);
     }
 
@@ -156,7 +162,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
      */
     private void scanEvery(Duration interval, String what, Consumer<DataGroupMember> scan) {
         var scannedNanos = new AtomicLong(groups.time().nanoTime());
-        always(interval, what, () -> {
+        everyFixed(interval, what, () -> {
             long now = groups.time().nanoTime();
             if (PartitionScans.mayRepeat(groups.image().partitionCount(), now - scannedNanos.get())) {
                 scannedNanos.set(now);
@@ -165,7 +171,10 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         });
     }
 
-    /** A node that refuses records must give up its leadership at once, also at rest. */
+    /**
+     * Checks the disk space. A node that refuses records must step down as leader at once, even if the cluster was at
+     * rest.
+     */
     private void checkSpace() {
         space.check();
         if (space.refusal().isPresent()) {
@@ -246,7 +255,10 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 .ifPresent(command -> propose(group, command));
     }
 
-    /** Waits for each command, so that the next run sees its effect. One that fails is proposed again then. */
+    /**
+     * Proposes commands that free producer memory. Waits for each command, so that the next run sees its effect. The
+     * next run proposes a failed command again.
+     */
     private void freeProducerMemory() {
         var memory = groups.producers();
         memory.followersUse(groups.data().stream()

@@ -6,8 +6,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /**
- * Starts periodic tasks from one timer, and less often while the cluster is at rest. When it no longer is, each task
- * that is overdue by its usual interval starts with the next tick. One thread calls {@link #tick}; any may add tasks.
+ * Starts periodic tasks from one timer, and less often while the cluster is at rest. When the rest ends, each task that
+ * is overdue by its usual interval starts with the next tick. One thread calls {@link #tick}; any may add tasks.
  */
 final class PacedTasks {
 

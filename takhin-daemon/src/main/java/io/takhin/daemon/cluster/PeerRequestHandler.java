@@ -4,14 +4,14 @@ import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
+import io.takhin.daemon.cluster.admission.JoinListener;
+import io.takhin.daemon.cluster.admission.KnownIncarnations;
 import io.takhin.daemon.cluster.apply.PeerAdmission;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.apply.SnapshotTransfer;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.JoinListener;
-import io.takhin.daemon.cluster.membership.KnownIncarnations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.partition.PartitionQueryHandler;
 import io.takhin.daemon.cluster.propose.ForwardedEntries;
@@ -122,21 +122,24 @@ final class PeerRequestHandler implements PeerMessageHandler {
             throw new UnknownRaftGroupException("the replica of " + group.name() + " on this node has stopped");
         }
         if (!group.isOpen()) {
-            // Not PeerNotReadyException, which a leader would take to mean that it can add this node now.
+            // This is not a PeerNotReadyException, which a leader would take to mean that it can add this node now.
             throw new IOException("the node is starting");
         }
         if (!isForRecovery(connected, group, query)) {
             group.requireRunning();
         }
         return switch (message.kind()) {
-            // On this thread, which keeps the order of a peer's requests.
+            // Proposals are handled on this thread, which preserves the order of a peer's requests.
             case PROPOSAL -> propose(connected, group, message.content()).thenApply(ProposalReply::toBytes);
             case CALL -> connected.links.answer(message.content());
             case QUERY -> query(connected, group, Objects.requireNonNull(query), message.content());
         };
     }
 
-    /** A replica that was being added when its data group lost its majority never starts, but may have the records. */
+    /**
+     * Whether a recovery needs the query answered even if the replica is not running. A replica that was being added
+     * when its data group lost its majority never starts, but may have the records.
+     */
     private static boolean isForRecovery(Parts connected, RaftGroupMember<?> group, @Nullable ReplicaQuery query) {
         return query instanceof ReplicaQuery.ReportLog
                 || (query != null
@@ -146,7 +149,7 @@ final class PeerRequestHandler implements PeerMessageHandler {
                                 .image()
                                 .control()
                                 .placed(data.number())
-                                .filter(DataGroupPlacement::isGivenUp)
+                                .filter(DataGroupPlacement::isAbandoned)
                                 .isPresent());
     }
 
@@ -175,7 +178,7 @@ final class PeerRequestHandler implements PeerMessageHandler {
 
     private CompletableFuture<Outcome<byte[]>> propose(Parts connected, RaftGroupMember<?> group, ByteBuffer entry) {
         if (ForwardedEntries.isPart(entry)) {
-            return group.uploads().add(entry, whole -> propose(connected, group, whole));
+            return group.forwardedEntries().add(entry, whole -> propose(connected, group, whole));
         }
         var full = AppendEntry.is(entry) && !group.id().equals(ids.metadata())
                 ? connected.space.refusal()

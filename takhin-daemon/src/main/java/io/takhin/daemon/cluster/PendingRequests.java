@@ -8,16 +8,16 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Unanswered requests. Closing the node completes those that nothing else completes. Thread-safe. */
 final class PendingRequests {
 
-    private final Set<Runnable> giveUp = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
 
     /** Completes with the answer, or with an unknown outcome if the node is closed first. */
     <T> CompletableFuture<Outcome<T>> track(CompletableFuture<Outcome<T>> answer) {
         Runnable unknown = () -> answer.complete(new Outcome.Unknown<>("the node stopped before the answer"));
-        giveUp.add(unknown);
-        return answer.whenComplete((_, _) -> giveUp.remove(unknown));
+        cancellations.add(unknown);
+        return answer.whenComplete((_, _) -> cancellations.remove(unknown));
     }
 
     void close() {
-        giveUp.forEach(Runnable::run);
+        cancellations.forEach(Runnable::run);
     }
 }

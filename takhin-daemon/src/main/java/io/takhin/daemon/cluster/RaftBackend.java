@@ -5,12 +5,12 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
+import io.takhin.daemon.cluster.admission.PeerRegistry;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupReplicas;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
-import io.takhin.daemon.cluster.membership.PeerRegistry;
 import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.NodeEnvironment;
 import io.takhin.daemon.cluster.node.NodeFiles;
@@ -113,7 +113,7 @@ public final class RaftBackend implements Backend {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Connects the parts of a node; {@link BackendStart} opens those that are given. */
+    /** Connects the parts of a node. {@link BackendStart} has opened the parts that are passed in. */
     RaftBackend(
             RaftOptions options,
             RaftPorts ports,
@@ -175,7 +175,7 @@ public final class RaftBackend implements Backend {
         ports.logs().follow(lastCopies);
         member.placed(hosting::placed);
         this.maintenance = new MaintenanceTasks(options, groups, placement, member, threads, ports, catchUp, () -> {
-            // Before that the node may know outdated placements.
+            // Until it has caught up with the metadata group, the node may know outdated placements.
             if (!catchUp.lagging().contains(groups.metadata().name())) {
                 hosting.run();
             }
@@ -184,13 +184,16 @@ public final class RaftBackend implements Backend {
         events.connect(new RaftEvents.Parts(groups, threads, peers, member, this::close));
     }
 
-    /** Starts the Raft groups and the node's own tasks, in this order; the answers to other nodes are complete then. */
+    /**
+     * Connects the handler, so that it can answer all requests of other nodes. Then starts the Raft groups, and after
+     * them the node's own tasks.
+     */
     void start(PeerRequestHandler handler, String listen) throws IOException {
         handler.connect(new PeerRequestHandler.Parts(
                 groups, links, member, admin, ports.space(), new PartitionQueryHandler(requests, views)));
         registry.logs(
                 groups::lastEntries,
-                groups::inDoubt,
+                groups::suspectLogs,
                 () -> !groups.replicas().offline().isEmpty());
 
         directories.check(node.opened());
@@ -395,10 +398,10 @@ public final class RaftBackend implements Backend {
 
     @Override
     public Map<String, CompletableFuture<Outcome<CommandReply>>> commitEmptyEntries(Duration timeout) {
-        // Retention of no partitions has no effect.
+        // A Retain command without partitions has no effect, so it serves as the empty entry.
         var nothing = new DataCommand.Retain(List.of());
         return groups.data().stream()
-                .filter(group -> group.leads() && groups.serves(group) && !group.isGivenUp())
+                .filter(group -> group.leads() && groups.serves(group) && !group.isRemoved())
                 .collect(Collectors.toMap(
                         DataGroupMember::name,
                         group -> open(() -> group.client().command(DataGroup.toBytes(nothing), timeout))));

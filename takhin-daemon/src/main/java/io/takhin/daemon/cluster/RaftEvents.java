@@ -132,8 +132,8 @@ final class RaftEvents implements RaftGroupEvents {
                 .addKeyValue("group", ids.name(group))
                 .log("The other members no longer count this node as a member");
         var connected = parts;
-        // A replica of a placed data group is deleted, and opened again if the node is to have one. The others
-        // continue.
+        // The node does not exit for a placed data group: that replica is deleted, and opened again if the node is to
+        // have one. The other Raft groups continue.
         if (connected == null
                 || connected.groups.image().control().placed(ids.number(group)).isEmpty()) {
             afterLeaving.execute(() -> exitUnlessRemoved(group));
@@ -147,7 +147,7 @@ final class RaftEvents implements RaftGroupEvents {
 
     private void exitUnlessRemoved(UUID group) {
         var connected = parts;
-        if (!closing.get() && (connected == null || !(connected.member.wasRemoved() || isGivenUp(connected, group)))) {
+        if (!closing.get() && (connected == null || !(connected.member.wasRemoved() || isRemoved(connected, group)))) {
             failed(
                     group,
                     "Raft group " + ids.name(group) + " stopped unexpectedly",
@@ -159,7 +159,7 @@ final class RaftEvents implements RaftGroupEvents {
      * Whether the node is removing its stopped replica of a data group, or has already done so. It may have opened a
      * new replica since.
      */
-    private boolean isGivenUp(Parts connected, UUID group) {
+    private boolean isRemoved(Parts connected, UUID group) {
         int number = ids.number(group);
         var placement = connected.groups.image().control().placed(number);
         return placement.isPresent()

@@ -40,7 +40,7 @@ public record RaftOptions(
         Tuning tuning,
         NodeTls tls) {
 
-    /** How long a node may be silent before the health reports it. */
+    /** How long a node may be silent before the health report shows it. */
     static final Duration SILENCE_MIN = Duration.ofSeconds(3);
 
     /** Maximum number of data groups: each costs six threads, 8 MB and 0.2 % of a core on every member. */
@@ -129,7 +129,10 @@ public record RaftOptions(
             return Duration.ofMillis(Math.max(SILENCE_MIN.toMillis(), 2 * electionMax.toMillis()));
         }
 
-        /** How long a replica may need to catch up if it is to take over: a transfer must cost less than a failure. */
+        /**
+         * The maximum time that a replica may need to catch up if it is to become leader. A leadership transfer must
+         * cost less than a leader failure.
+         */
         public Duration takeoverMax() {
             return electionMin;
         }

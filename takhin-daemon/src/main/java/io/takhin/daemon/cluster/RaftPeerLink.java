@@ -1,6 +1,6 @@
 package io.takhin.daemon.cluster;
 
-import io.takhin.daemon.cluster.membership.PeerRegistry;
+import io.takhin.daemon.cluster.admission.PeerRegistry;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.port.PeerLink;
 import io.takhin.raft.group.RaftReplica;

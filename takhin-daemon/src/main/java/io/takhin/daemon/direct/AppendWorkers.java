@@ -85,7 +85,8 @@ final class AppendWorkers {
     }
 
     CompletableFuture<Outcome<Appended>> append(DirectPartition partition, AppendRequest request) {
-        // A large request is counted by its listener, in memory of its own; it must not fill the queue for all others.
+        // A large request is not counted: its listener accounts for it in separate memory, and it must not fill the
+        // queue for all other requests.
         int bytes = request.batches().remaining() > BatchFormat.LARGE_BYTES
                 ? 0
                 : request.batches().remaining();

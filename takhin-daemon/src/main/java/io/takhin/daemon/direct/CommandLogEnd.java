@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last command that a command log has acknowledged. The file is beside the log's directory, so that the loss or an
- * older version of both files of a segment is noticed. It is written after their syncs and is not synced itself, so it
- * never demands too much; a damaged one demands nothing.
+ * The last command that a command log has acknowledged. The file is beside the log's directory, so that it reveals if
+ * both files of a segment are lost or replaced by older versions. It is written after they are synced and is not synced
+ * itself, so its index is never ahead of the log. A damaged file is ignored.
  *
  * <pre>u32 CRC-32C of the rest | i64 index</pre>
  */
@@ -40,7 +40,7 @@ public record CommandLogEnd(Path directory) {
         }
     }
 
-    /** Throws a {@link DamagedFileException} if a log with this last command has lost later ones. */
+    /** Throws a {@link DamagedFileException} if a log that ends at {@code lastIndex} has lost acknowledged commands. */
     void require(long lastIndex) throws IOException {
         var bytes = ByteBuffer.wrap(Files.isRegularFile(file()) ? Files.readAllBytes(file()) : new byte[0]);
         boolean intact =

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One part of the command log: a header and frames. It is stored twice, and each frame is synced in the file before it
- * is written to {@code FILE.copy}. So a crash leaves one of them intact, and so does damage to the other one.
+ * is written to {@code FILE.copy}. So one file stays intact after a crash, or if the other is damaged.
  *
  * <pre>
  *  0                8                16
@@ -132,9 +132,9 @@ record CommandSegment(Path path, long firstIndex) {
     }
 
     /**
-     * Reads all frames, and makes both files equal to the one that has more of them. Durable on return.
+     * Reads all frames, and makes both files equal to the file that has more frames. Durable on return.
      *
-     * @throws DamagedFileException if that one is not intact or contradicts the other; nothing is changed
+     * @throws DamagedFileException if that file is not intact or contradicts the other; nothing is changed
      */
     List<CommandFrame> recover() throws IOException {
         var scans = Stream.of(scan(files().getLast()), scan(path))

@@ -20,7 +20,9 @@ final class DataMaintenance {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataMaintenance.class);
 
-    /** After a crash, the batches of about this long are read again. */
+    /**
+     * The interval between producer snapshots. After a crash, the batches written in about this time are read again.
+     */
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(30);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
@@ -64,7 +66,8 @@ final class DataMaintenance {
     }
 
     private void followMetadata() {
-        // The images first: a topic that they have and the later metadata lacks is deleted.
+        // Read the images before the metadata, so that a topic that is in an image but not in the metadata has
+        // certainly been deleted.
         var images = workers.images();
         var metadata = ports.store().image();
         if (images.stream().anyMatch(image -> image.featureLevel() < metadata.featureLevel())) {
@@ -84,7 +87,7 @@ final class DataMaintenance {
         if (expired.isPresent()) {
             workers.apply(expired.get());
             try {
-                // There is no Raft log that would repeat the deletion after a crash.
+                // Sync the start offsets, because there is no Raft log that would repeat the deletion after a crash.
                 ports.logs().syncStartOffsets();
             } catch (IOException e) {
                 throw new UncheckedIOException("can't write the start offsets of the logs", e);

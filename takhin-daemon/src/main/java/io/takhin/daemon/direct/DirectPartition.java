@@ -131,14 +131,14 @@ final class DirectPartition {
         return e instanceof DamagedLogException || e instanceof ClosedChannelException;
     }
 
-    /** Marks the partition as failed after a write error; true for the first one. */
+    /** Marks the partition as failed after a write error; returns true for the first error. */
     boolean fail(String message) {
         return refusal.compareAndSet(
                 null,
                 new Rejection(Rejection.Reason.STORAGE_FAILED, message + "; check the disk and restart the node"));
     }
 
-    /** Notes a read error; true for the first one. */
+    /** Records a read error; returns true for the first error. */
     boolean failRead() {
         return readFailed.compareAndSet(false, true);
     }
@@ -149,12 +149,12 @@ final class DirectPartition {
         signal();
     }
 
-    /** Notes that records need a flush; true if none did before. */
+    /** Marks the log as needing a flush; returns true if it was not marked before. */
     boolean markDirty() {
         return dirty.compareAndSet(false, true);
     }
 
-    /** Called before a flush: later appends need another one. */
+    /** Clears the mark before a flush, so that later appends cause another flush. */
     void markClean() {
         dirty.set(false);
     }

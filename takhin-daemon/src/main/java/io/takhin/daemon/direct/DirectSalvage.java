@@ -41,7 +41,7 @@ record DirectSalvage(DirectPorts ports, ServedPartitions partitions, AppendWorke
         }
     }
 
-    /** The first partitions that are known to be damaged. */
+    /** The partitions that are known to be damaged, up to the limit of a listing. */
     List<ClusterRecover.Partition> damaged() {
         return ports.store().image().topicsByName().stream()
                 .flatMap(topic -> topic.partitions()

@@ -103,7 +103,8 @@ public final class FileCommandLog implements CommandLog {
         }
         failed = true;
         var permanent = new IOException(what + ": " + failure.getMessage() + "; check the disk and restart the node");
-        // Not as the cause, by which callers would recognize a full disk.
+        // The failure is attached as suppressed, not as the cause, because callers would recognize a full disk by the
+        // cause.
         permanent.addSuppressed(failure);
         return permanent;
     }
@@ -144,7 +145,8 @@ public final class FileCommandLog implements CommandLog {
         try {
             next = CommandSegment.create(directory, index + 1);
         } catch (IOException e) {
-            // The present segment continues, and recovery would skip it if a later one existed.
+            // Delete the new segment: appends continue in the current one, and recovery would skip it if a later
+            // segment existed.
             var path = CommandSegment.path(directory, index + 1);
             throw rolledBack(e, path + " can't be created", new CommandSegment(path, index + 1)::delete);
         }

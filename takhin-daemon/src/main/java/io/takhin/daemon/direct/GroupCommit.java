@@ -51,7 +51,7 @@ final class GroupCommit {
     private Optional<Rejection> failure = Optional.empty();
 
     /**
-     * Creates it.
+     * Creates the committer.
      *
      * @param quiesce waits until no worker accesses partitions that are no longer served
      */
@@ -77,7 +77,7 @@ final class GroupCommit {
         return failure;
     }
 
-    /** Takes all steps. */
+    /** Commits a batch of changes, with all the steps that the class comment lists. */
     void commit(List<DecidedChange<?>> group) {
         var changes =
                 group.stream().filter(decided -> decided.logged().isPresent()).toList();
@@ -191,7 +191,8 @@ final class GroupCommit {
         } catch (IOException e) {
             // The topic is deleted nevertheless; the next start moves its remaining files to the trash.
             if (OfflineCause.of(e) == OfflineCause.DISK_FULL) {
-                // The health reports a full disk for as long as it is full, but a failure until the next start.
+                // Only log it: the health reports a full disk until it has space again, but would report a storage
+                // failure until the next start.
                 LOG.atWarn()
                         .addKeyValue("topic", topic.name())
                         .setCause(e)

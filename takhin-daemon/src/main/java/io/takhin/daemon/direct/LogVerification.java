@@ -52,7 +52,10 @@ record LogVerification(int nodeId, MetadataImage image, ReplicaStore store) {
                 : Optional.of(new ClusterVerify.Reply(problems.isEmpty(), List.of(verified)));
     }
 
-    /** Returns the number of bytes. Begins again if a trim overtakes it. */
+    /**
+     * Reads a partition's log and returns the number of bytes read. Starts again if a concurrent trim deletes part of
+     * the range.
+     */
     private long read(PartitionId id, BooleanSupplier late) throws IOException {
         for (var found = store.replica(id); found.isPresent() && !late.getAsBoolean(); found = store.replica(id)) {
             var log = found.get();

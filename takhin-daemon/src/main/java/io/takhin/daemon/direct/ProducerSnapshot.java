@@ -162,7 +162,7 @@ public record ProducerSnapshot(Path file) {
         }
     }
 
-    /** Passes the header and the base offset of each intact batch from an offset on to a consumer. */
+    /** Passes the header and base offset of each intact batch to a consumer, starting at an offset. */
     private static void replay(ReplicaStore logs, ReplicaLog log, long from, ObjLongConsumer<BatchHeader> batches)
             throws IOException {
         for (long next = from, before = -1; before < next && next < log.endOffset(); ) {
@@ -179,8 +179,8 @@ public record ProducerSnapshot(Path file) {
     }
 
     /**
-     * Passes the batches of a damaged range that a salvage may keep, and the verified one after it. Returns the next
-     * offset.
+     * Passes to the consumer the batches of a damaged range that a salvage may keep, and the first verified batch after
+     * the range. Returns the next offset.
      */
     private static long replayDamaged(
             ReplicaStore logs, ReplicaLog log, long from, ObjLongConsumer<BatchHeader> batches) throws IOException {

@@ -41,9 +41,9 @@ final class SnapshotWriter {
     }
 
     /**
-     * Writes a snapshot unless the newest one includes a partition's batches before an offset. Callers must do so
-     * before they delete those batches, because recovery could no longer replay them, and would append their retries
-     * again.
+     * Writes a snapshot unless the newest one includes a partition's batches before an offset. Callers must call this
+     * before they delete those batches. Otherwise recovery could not replay the batches, and their retries would be
+     * appended again.
      */
     void include(PartitionId partition, long beforeOffset) {
         if (saved.stream()

@@ -87,7 +87,8 @@ final class WorkerState {
             try {
                 partition.log().appendHidden(append.stamped());
             } catch (DamagedLogException e) {
-                // The partition continues, so the log and the image must end at the same offset.
+                // The partition keeps accepting appends after damage, so the log and the image must end at the same
+                // offset.
                 if (partition.log().endOffset() == append.after().endOffset()) {
                     image = applied.image();
                 } else if (partition.log().endOffset() > append.before().endOffset()) {

@@ -75,7 +75,10 @@ final class LibC {
         }
     }
 
-    /** Looked up at the first call, so that {@link #available} works without them. */
+    /**
+     * The native functions. They are looked up at the first call, so that {@link #available} works on systems without
+     * them.
+     */
     private static final class Functions {
         private static final Linker LINKER = Linker.nativeLinker();
         private static final MemoryLayout STATE = Linker.Option.captureStateLayout();

@@ -9,7 +9,7 @@ import java.util.Optional;
  * get, and Linux with {@code -Dtakhin.portable=true}. It is as durable, but syncs file by file. Thread-safe.
  */
 public interface OperatingSystem {
-    /** That of this process. */
+    /** The operating system of this process. */
     static OperatingSystem current() {
         return System.getProperty("os.name").equals("Linux") && !Boolean.getBoolean("takhin.portable")
                 ? new Linux()
@@ -38,7 +38,7 @@ public interface OperatingSystem {
         return 0;
     }
 
-    /** The limit of those; 0 if unknown. */
+    /** The maximum number of memory mappings of this process; 0 if unknown. */
     default long mappingsMax() {
         return 0;
     }

@@ -20,7 +20,7 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
     /** A quarter of the descriptors is reserved for connections. */
     private static final double FILES_SHARE = 0.75;
 
-    /** Without it, clients could take the descriptors that the Raft log and the partitions need. */
+    /** Without this limit, clients could take the descriptors that the Raft log and the partitions need. */
     @Limit(
             of = "Connections of Kafka clients, as a share of the open files that the process may have; half of that"
                     + " from one address",
@@ -30,7 +30,10 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
     /** For jars, Raft logs, checkpoints and the logs that are being opened. */
     private static final int FILES_RESERVED = 200;
 
-    /** An open log has its active segment, and further files only during a read or a commit. */
+    /**
+     * File descriptors for each open log. It keeps its active segment open, and further files only during a read or a
+     * commit.
+     */
     private static final int FILES_EACH = 2;
 
     @Limit(
@@ -44,7 +47,7 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
             value = "the logs that were used least recently are closed")
     private static final int OPEN_LOG_HEAP_BYTES = 12 << 10;
 
-    /** With fewer, a node could spend its time on opening and closing the logs of its coordinators. */
+    /** With fewer open logs, a node could spend its time on opening and closing the logs of its coordinators. */
     private static final int OPEN_LOGS_MIN = 128;
 
     private static final int MIB_SHIFT = 20;

@@ -74,7 +74,7 @@ public record Coordinators(
      * @param rules validates topic configs
      * @param nodes sends requests to the coordinators of other nodes
      * @param access decides which topics consumers may see
-     * @param memory limits the state of all
+     * @param memory limits the memory for the state of all coordinators
      */
     public static Coordinators start(
             Backend backend,
@@ -153,7 +153,10 @@ public record Coordinators(
         return new TransactionalInit(transactions);
     }
 
-    /** One line for users if the coordinators could not read some of their records on this node. */
+    /**
+     * A one-line message for users if the coordinators on this node could not read some of their records; otherwise
+     * empty.
+     */
     public Optional<String> unreadable() {
         var skipped = allLogs().flatMap(logs -> logs.skipped().all().stream()).toList();
         return skipped.stream().findFirst().map(first -> text(first, skipped.size()));

@@ -33,7 +33,7 @@ public final class ClientPattern {
     private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z-]*i");
     private static final Pattern CODE_POINT = Pattern.compile("\\\\x\\{0*+(\\p{XDigit}{1,6})}");
 
-    /** RE2/J 1.8 loops for ever when it looks for the other cases of a character from this one to the next constant. */
+    /** RE2/J 1.8 loops forever when it case-folds a character between this one and {@code UNFOLDABLE_MAX}. */
     private static final int UNFOLDABLE_MIN = 0x1C80;
 
     private static final int UNFOLDABLE_MAX = 0x1C88;
@@ -52,7 +52,10 @@ public final class ClientPattern {
                 : Optional.empty();
     }
 
-    /** Errs towards true, because a hyphen need not be part of a range. */
+    /**
+     * Whether an expression may include a character that RE2/J can't case-fold. Errs towards true, because a hyphen
+     * need not be part of a range.
+     */
     private static boolean mayHaveUnfoldable(String regex) {
         var escape = CODE_POINT.matcher(regex);
         int previous = 0;

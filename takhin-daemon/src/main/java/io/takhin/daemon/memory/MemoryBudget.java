@@ -34,7 +34,7 @@ public final class MemoryBudget {
         this.heapBytes = heapBytes;
         this.tls = tls;
         this.largeBatches = new BytePool(LARGE_BATCHES, heapBytes / 5);
-        // Without refusals: a Kafka request that waits for this pool tries again and again.
+        // Reports no refusals, because a Kafka request that waits for this pool retries many times.
         pools.add(() -> new BytePool.Usage(LARGE_BATCHES, largeBatches.usedBytes(), largeBatches.bytesMax(), 0));
     }
 

@@ -4,10 +4,10 @@ import java.util.Locale;
 
 /**
  * The kinds of data that clients and other nodes can put on the heap, each with the percentage of the heap that it may
- * use. A second number is that of a node with a Kafka listener for TLS. They add up to 90 %; the rest is for the node
- * itself, plain connections and short-lived objects. Queued appends have no share: their bytes belong to requests,
- * which are counted until they are answered. Kinds that end with {@code STATE} are kept for hours or days, see
- * {@link StateLimit}.
+ * use. A second number is the percentage on a node with a Kafka listener for TLS. They add up to 90 %; the rest is for
+ * the node itself, plain connections and short-lived objects. Queued appends have no share: their bytes belong to
+ * requests, which are counted until they are answered. Kinds that end with {@code STATE} are kept for hours or days,
+ * see {@link StateLimit}.
  */
 public enum MemoryShare {
     /** Requests of Kafka clients, from their first byte until they are answered. Mirrors take their shares from it. */

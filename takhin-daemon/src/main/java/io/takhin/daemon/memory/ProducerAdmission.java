@@ -48,8 +48,8 @@ final class ProducerAdmission {
         if (!hasRoom) {
             fullNanos = nowNanos;
         }
-        // The refusal of an earlier batch may have been dropped. Another one makes the client resend its earliest
-        // batch.
+        // The refusal of an earlier batch may have been forgotten. Refusing this batch too makes the client resend its
+        // earliest batch.
         boolean mayOvertake = last == null && batch.baseSequence() != 0 && nowNanos - fullNanos < REMEMBERED_NANOS;
         boolean admitted = hasRoom && !mayOvertake;
         decisions.putLast(producer, new Decision(admitted, batch.baseSequence(), nowNanos));

@@ -34,7 +34,7 @@ public final class ProducerMemory {
     /** From this usage on, idle producers are forgotten early. It is below the level at which the health warns. */
     private static final int PRESSURE_PERCENT = 65;
 
-    /** The usage after that, if enough producers are idle. */
+    /** The usage that forgetting idle producers aims for, if enough of them are idle. */
     private static final int TARGET_PERCENT = 60;
 
     /** A command copies the state of all producers, so it must affect at least this much of the limit. */
@@ -86,7 +86,9 @@ public final class ProducerMemory {
         return relief(groups.get(), limit.bytesMax(), nowMs);
     }
 
-    /** The same for one data group that this node leads, by the usage of its fullest replica. */
+    /**
+     * The commands that free memory in one data group that this node leads, based on the usage of its fullest replica.
+     */
     public List<DataCommand> relief(DataGroupImage group, long nowMs) {
         double usage = Math.max((double) usedBytes(groups.get()) / limit.bytesMax(), followerPercent(group) / 100.0);
         // Each data group frees memory in proportion to what it uses.
@@ -102,7 +104,7 @@ public final class ProducerMemory {
                     .ifPresent(commands::add);
         }
         if (used >= bytesMax * StateLimit.NEW_PERCENT / 100) {
-            // Remembered producers are never refused, so only this bounds their growth.
+            // Remembered producers are never refused, so only shrinking their state bounds its growth.
             int batchesMax = used > bytesMax ? 1 : BATCHES_IN_KAFKA;
             ProducerExpiry.shrink(groups, batchesMax, worthwhile, nowMs).ifPresent(commands::add);
         }
@@ -113,7 +115,7 @@ public final class ProducerMemory {
         return followerPercents.getOrDefault(group.group(), 0);
     }
 
-    /** Why a client's batches can't be proposed yet. Callers must pass those of a connection in their order. */
+    /** Why a client's batches can't be proposed yet. Callers must pass the batches of a connection in order. */
     public Optional<Rejection> refusal(DataGroupImage group, PartitionId partition, ByteBuffer batches) {
         var known = group.producers(partition).byId();
         for (var batch : BatchHeader.readAll(batches)) {

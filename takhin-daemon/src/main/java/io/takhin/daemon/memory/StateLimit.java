@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only {@link #NEW_PERCENT} percent are available for new owners of state (a consumer group, a transactional id), so
  * that existing ones can still grow when a client creates new ones without end. Up to {@link #RESERVE_PERCENT} percent,
- * the owner of the state may admit new ones of other clients. Once most is used, an owner with more than
+ * the component that holds the state may admit new owners of other clients. Once most is used, an owner with more than
  * {@link #OWNER_PERCENT} percent can't grow, so that none takes what others need.
  */
 public final class StateLimit {
@@ -32,9 +32,9 @@ public final class StateLimit {
     static final int NEW_PERCENT = 80;
     /** Up to this usage, clients that have created few owners may create more. */
     private static final int RESERVE_PERCENT = 90;
-    /** Up to this usage, one owner may have everything. */
+    /** Up to this usage, the size of a single owner is not limited. */
     private static final int ANY_OWNER_PERCENT = 60;
-    /** The part of one owner from then on. */
+    /** The maximum share of a single owner once the usage exceeds {@code ANY_OWNER_PERCENT}. */
     private static final int OWNER_PERCENT = 50;
     /** From this usage on, the health warns. */
     private static final int WARN_PERCENT = 70;
@@ -47,7 +47,10 @@ public final class StateLimit {
 
     private static final Duration EXPIRY_MIN = Duration.ofMinutes(5);
 
-    /** Loads are tried again every minute; later, another node is responsible. */
+    /**
+     * How long a failed load is reported. Loads are retried every minute, so after this time another node is
+     * responsible for that state.
+     */
     private static final long NOT_LOADED_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -108,7 +111,7 @@ public final class StateLimit {
     /** Whether so much of the limit is used that the health warns. */
     public boolean isLarge() {
         long max = bytesMax();
-        // While a node loses its last part of the state, that is still counted for a moment.
+        // The limit can be 0: when a node loses its last part of the state, that part is still counted for a moment.
         return max > 0 && usedBytes.getAsLong() > max / PERCENT * WARN_PERCENT;
     }
 
@@ -129,8 +132,8 @@ public final class StateLimit {
 
     /**
      * How long unused state is kept now. It expires early once half of the limit is used, and the time falls further as
-     * the usage nears the level at which new owners are refused. So the longest idle ones go first, and new ones are
-     * refused only if all were active within the last five minutes.
+     * the usage nears the level at which new owners are refused. So the owners that have been idle longest expire
+     * first, and new owners are refused only if all existing ones were active within the last five minutes.
      */
     public Duration slidingExpiry(Duration usual) {
         double percent = (double) usedBytes.getAsLong() * PERCENT / Math.max(1, bytesMax());

@@ -41,7 +41,7 @@ final class AssignmentCodec {
             if (partition < nodes.size() || partition >= partitions) {
                 throw new IOException("invalid assignment of partition " + partition + " of " + partitions);
             }
-            if (count < 1 || count > ReplicaAssignment.NAMES_MAX - names) {
+            if (count < 1 || count > ReplicaAssignment.ASSIGNED_NODES_MAX - names) {
                 throw new IOException("invalid assignment to " + count + " nodes after " + names);
             }
             names += count;

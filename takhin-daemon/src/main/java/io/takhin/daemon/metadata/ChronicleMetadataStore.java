@@ -192,7 +192,10 @@ public final class ChronicleMetadataStore implements MetadataStore {
         }
     }
 
-    /** The checksum of the mark would also confirm damage from the time when the map was open. */
+    /**
+     * Whether the map has exactly the topics of the image. Without this check, the mark's checksum would also confirm
+     * damage that occurred while the map was open.
+     */
     private boolean matchesImage() {
         try {
             return map.hasExactly(image.topics());
@@ -223,7 +226,7 @@ public final class ChronicleMetadataStore implements MetadataStore {
                     ProducerIdsAllocated _,
                     SecurityReplaced _,
                     ControlReplaced _ -> {
-                // Stored in the image and the mark.
+                // This state is stored in the image and the clean mark, not in the map.
             }
         }
     }

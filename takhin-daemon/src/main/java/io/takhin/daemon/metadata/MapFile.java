@@ -162,7 +162,7 @@ final class MapFile {
 
     private void unmap() throws IOException {
         if (isCut()) {
-            // Closing accesses the map.
+            // Restores the file's length first, because closing accesses the mapped memory.
             try (var file = new RandomAccessFile(path.toFile(), "rw")) {
                 file.setLength(fileBytes);
             }

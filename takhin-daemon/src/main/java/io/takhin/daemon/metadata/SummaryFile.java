@@ -70,7 +70,7 @@ final class SummaryFile {
             }
             boolean clean =
                     channel.size() == entries * ENTRY_BYTES + Integer.BYTES && (int) crc.getValue() == in.readInt();
-            // Without the sync, a power loss could bring back the sign of a clean close.
+            // Without the sync, a power loss could bring back the checksum that marks a clean close.
             channel.truncate(entries * ENTRY_BYTES).force(true);
             return clean;
         } catch (IOException e) {

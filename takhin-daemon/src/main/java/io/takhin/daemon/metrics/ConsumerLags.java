@@ -65,7 +65,10 @@ final class ConsumerLags {
     private int lookUps;
     private volatile View view = new View(List.of(), 0);
 
-    /** The record may belong to an open transaction, so it is known only until the last stable offset changes. */
+    /**
+     * An offset that is followed by an unread record. The record may belong to an open transaction, so this holds only
+     * until the last stable offset changes.
+     */
     private record Unread(long offset, long lastStableOffset) {}
 
     /** A partition and a consumer group that reads it. */
@@ -79,7 +82,7 @@ final class ConsumerLags {
      */
     record View(List<ConsumerLag> lags, int leftOut) {}
 
-    /** Reads through the backend directly, so that this is not counted. */
+    /** Reads through the backend directly, so that the metrics do not count these reads. */
     ConsumerLags(Supplier<Backend> backend, Supplier<ConsumerGroupAdmin> groups, InstantSource clock) {
         this.backend = backend;
         this.groups = groups;

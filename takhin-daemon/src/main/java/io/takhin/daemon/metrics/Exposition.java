@@ -18,7 +18,7 @@ final class Exposition {
         sample(metric.id(), metric.labels(), List.of(labels), value);
     }
 
-    /** As above, for an integer. Above 2^53 it is rounded, as in Prometheus itself. */
+    /** Writes a sample with an integer value. Above 2^53 it is rounded, as in Prometheus itself. */
     void add(Metric metric, long value, String... labels) {
         add(metric, (double) value, labels);
     }

@@ -92,7 +92,7 @@ enum Metric {
             COUNTER,
             "takhin_share_records_total",
             "Records of share groups in the partitions that the node led: delivered, accepted, released, rejected,"
-                    + " renewed, expired (their lock), dead-lettered, or dead-letter-failed (given up while the"
+                    + " renewed, expired (their lock), dead-lettered, or dead-letter-failed (archived while the"
                     + " dead-letter topic was not usable, or too large to be copied to it).",
             "event"),
     TOPIC_PARTITIONS(TOPICS, GAUGE, "takhin_topic_partitions", "Partitions.", "topic"),

@@ -241,7 +241,7 @@ public final class MetricsReader implements AutoCloseable {
 
     private Disk disk(MetadataImage image) {
         long logBytes = logBytes(image);
-        // 0 after an error, which the health reports.
+        // The sizes are 0 after an I/O error, which the health reports.
         var directory = NodeVolumes.fullest(node.dataDir());
         return new Disk(logBytes, directory.getUsableSpace(), directory.getTotalSpace(), node.reserveBytes());
     }

@@ -16,7 +16,10 @@ final class MetricsSampler implements AutoCloseable {
     private static final long INTERVAL_NANOS = History.INTERVAL.toNanos();
     private static final int PAUSE_FACTOR = 19;
 
-    /** One measurement that stalls must not blind alerts for minutes. */
+    /**
+     * The longest pause between measurements of the lag, so that one stalled measurement does not leave alerts without
+     * data for minutes.
+     */
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(45);
 
     private final ConsumerLags lags;
@@ -31,7 +34,7 @@ final class MetricsSampler implements AutoCloseable {
     }
 
     void start() {
-        // The start has more urgent work.
+        // The first measurement is delayed, because a starting node has more urgent work.
         schedule(INTERVAL_NANOS);
         // On a thread of its own, because a coordinator on another node can be slow to answer.
         var _ = executor.scheduleAtFixedRate(this::measureNode, INTERVAL_NANOS, INTERVAL_NANOS, TimeUnit.NANOSECONDS);

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides which ACLs of a source follow. They never change who can use a topic that accepts writes here, and never
- * allow what the source denies. Pure.
+ * Decides which ACLs of a source are copied to this cluster. The copied ACLs never change who can use a topic that
+ * accepts writes here, and never allow what the source denies. Pure.
  *
- * <p>An entry for a prefix or for all topics that includes such a topic follows as one entry for each mirrored topic
- * that it includes. Entries for consumer groups, transactional ids and the cluster decide about all topics, so they
- * stop following with the mirror's first promotion.
+ * <p>An entry for a prefix or for all topics that includes such a topic is copied as one entry for each mirrored topic
+ * that it includes. Entries for consumer groups, transactional ids and the cluster affect all topics, so they are no
+ * longer copied after the mirror's first promotion.
  *
  * @param own the topics that accept writes here. Any of them may have been promoted by an earlier mirror
  * @param copies the topics that the mirror still copies
@@ -23,8 +23,8 @@ import java.util.TreeMap;
 record AclRules(Set<String> own, Set<String> copies, boolean promoted) {
 
     /**
-     * The entries that stand for each one of the source, given those that exist here. Throws if they are more than a
-     * cluster can have.
+     * Maps each ACL of the source to the entries that represent it in this cluster, which already has the ACLs
+     * {@code here}. Throws if there would be more entries than a cluster can have.
      */
     Map<Acl, List<Acl>> following(Set<Acl> source, Set<Acl> here) throws IOException {
         var withheldDenials = source.stream()
@@ -46,7 +46,10 @@ record AclRules(Set<String> own, Set<String> copies, boolean promoted) {
         return following;
     }
 
-    /** Whoever may alter the cluster can change all ACLs. */
+    /**
+     * Whether an ACL can affect topics that accept writes in this cluster. Whoever may alter the cluster can change all
+     * ACLs.
+     */
     private boolean reachesOwnTopics(Acl acl) {
         if (acl.resourceType() == Acl.ResourceType.TOPIC) {
             return own.stream().anyMatch(topic -> includes(acl, topic));
@@ -56,7 +59,7 @@ record AclRules(Set<String> own, Set<String> copies, boolean promoted) {
         return promoted || (!own.isEmpty() && (altersAcls || acl.permission() == Acl.Permission.DENY));
     }
 
-    /** Whether a denial may make an exception from another entry. */
+    /** Whether a DENY entry may restrict what another entry allows. */
     private static boolean limits(Acl denial, Acl other) {
         return other.permission() == Acl.Permission.ALLOW
                 && other.resourceType() == denial.resourceType()

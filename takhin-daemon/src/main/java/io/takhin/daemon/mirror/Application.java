@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that both clusters show about an application, which they know by its consumer group.
+ * Everything that both clusters show about an application, which is identified by its consumer group.
  *
  * @param inputs its offsets at the source, in all topics
  * @param here its offsets in this cluster
@@ -17,22 +17,22 @@ import org.jspecify.annotations.Nullable;
 record Application(
         String name, Activity activity, List<Input> inputs, Presence presence, Map<NamedPartition, Committed> here) {
 
-    /** What it does at the source. */
+    /** What the application does at the source. */
     enum Activity {
         STOPPED,
-        /** It has no members, but its offsets have changed lately, see {@link CommitHistory}. */
+        /** The consumer group has no members, but its offsets have changed recently, see {@link CommitHistory}. */
         COMMITTING,
         MEMBERS,
-        /** An open transaction may replace some of its offsets. */
+        /** An open transaction may replace some of the consumer group's offsets. */
         TRANSACTION
     }
 
-    /** Whether it has had members in this cluster. */
+    /** Whether the consumer group has had members in this cluster. */
     enum Presence {
         NEVER,
         STOPPED,
         RUNNING,
-        /** A share group has its name. That has state without having committed offsets. */
+        /** A share group has the same name. A share group has state without having committed offsets. */
         SHARE_GROUP;
 
         static Presence of(ConsumerGroupAdmin.Group group) {
@@ -48,10 +48,10 @@ record Application(
         return !state.equals("Empty") && !state.equals("Dead");
     }
 
-    /** A partition that it reads. */
+    /** A partition that the application reads. */
     sealed interface Input {
 
-        /** Its offset at the source. */
+        /** The application's committed offset at the source. */
         Committed there();
 
         default NamedPartition partition() {
@@ -63,9 +63,9 @@ record Application(
      * The mirror copies the partition.
      *
      * @param start the start of the copy
-     * @param end the end of the copy, or an earlier one that reaches the offset
-     * @param next the first offset that it would read at the source
-     * @param covered its offset in {@link CoveredOffsets}, null if it has none there
+     * @param end the end of the copy, or an earlier end that already reaches the committed offset
+     * @param next the first offset that the application would read at the source
+     * @param covered the application's offset in {@link CoveredOffsets}, null if there is none
      * @param written see {@link WrittenOffsets#offset}
      */
     record Copied(
@@ -85,7 +85,7 @@ record Application(
     /** The mirror should copy the partition, but does not. */
     record Uncopied(Committed there) implements Input {}
 
-    /** The topic was promoted, so the offset no longer follows. */
+    /** The topic was promoted, so the offset is no longer copied from the source. */
     record Promoted(Committed there) implements Input {}
 
     /** The topic does not match the mirror. */

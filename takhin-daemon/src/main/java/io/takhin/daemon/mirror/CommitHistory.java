@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * that assign partitions themselves do. Its offsets must stay the same for longer than Kafka's default
  * {@code auto.commit.interval.ms}, and for twice the time between their last two changes. Times are monotonic, in ms.
  *
- * @param offsets as they were last seen; empty if it had members then
- * @param changedMs when they were first seen; null if members have committed them
- * @param stoppedMs from when on it counts as stopped
+ * @param offsets the offsets as last seen; empty if the consumer group had members then
+ * @param changedMs when these offsets were first seen; null if members have committed them
+ * @param stoppedMs the time from which the consumer group counts as stopped
  */
 record CommitHistory(
         Map<NamedPartition, Committed> offsets, @Nullable Long changedMs, long stoppedMs) {
@@ -22,13 +22,13 @@ record CommitHistory(
     /** Changes that are further apart are not taken for a running application. */
     private static final long INTERVAL_MS_MAX = 300_000;
 
-    /** The history of one that has members. */
+    /** The history of a consumer group that has members. */
     static final CommitHistory MEMBERS = new CommitHistory(Map.of(), null, Long.MAX_VALUE);
 
-    /** The history of one that has not been seen. */
+    /** The history of a consumer group that has not been seen yet. */
     static final CommitHistory NONE = new CommitHistory(Map.of(), null, Long.MIN_VALUE);
 
-    /** The history after a look at a consumer group without members. */
+    /** The history after observing the offsets of a consumer group without members. */
     CommitHistory next(Map<NamedPartition, Committed> now, long nowMs) {
         if (equals(MEMBERS)) {
             return new CommitHistory(now, null, nowMs);

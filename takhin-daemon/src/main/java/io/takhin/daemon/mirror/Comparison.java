@@ -126,14 +126,17 @@ final class Comparison {
         return hash >= firstHash && hash - firstHash < hashCount;
     }
 
-    /** Leaves half of this pass's keys to later ones. */
+    /** Halves the range of hashes of this pass, and leaves the other keys to later passes. */
     private void narrowPass() {
         hashCount /= 2;
         waiting.keySet().removeIf(key -> !isInPass(key));
         undecided.values().removeIf(keys -> keys.retainAll(waiting.keySet()) && keys.isEmpty());
     }
 
-    /** Whatever has replaced a record on either side was written at the source. */
+    /**
+     * Searches the source beyond the compared range for records that replace the waiting ones. Whatever has replaced a
+     * record on either side was written at the source.
+     */
     private boolean searchLater(long deadlineNanos, long sourceEnd) throws IOException {
         for (var later = there.peek(sourceEnd); later != null && !waiting.isEmpty(); later = there.peek(sourceEnd)) {
             if (System.nanoTime() - deadlineNanos > 0) {

@@ -6,26 +6,26 @@ import org.jspecify.annotations.Nullable;
  * The result of copying the committed offsets of a consumer group.
  *
  * @param state how serious the problem is
- * @param problem why it could repeat or skip records if it started here now, null if it would not
+ * @param problem why the consumer group could repeat or skip records if it started here now, null if it would not
  */
 record ConsumerGroupResult(
         String name, State state, @Nullable String problem) {
 
     /** The state of a consumer group's offsets, from the best to the worst. */
     enum State {
-        /** They are all here. It may still be running at the source. */
+        /** All offsets are copied. The consumer group may still be running at the source. */
         FOLLOWED,
-        /** They are left alone. */
+        /** The offsets in this cluster are not overwritten. */
         LOCAL,
-        /** Some can't follow, or not yet. */
+        /** Some offsets can't be copied, or not yet. */
         INCOMPLETE,
-        /** One in a topic that is about to be promoted waits for earlier records. */
+        /** An offset in a topic that is about to be promoted is held back until earlier records are copied. */
         HELD,
-        /** They are left alone, although some are older than at the source. */
+        /** The offsets in this cluster are not overwritten, although some are older than at the source. */
         BEHIND,
-        /** It has moved here, and lacks one that it has at the source. */
+        /** The consumer group has moved to this cluster, and lacks an offset that it has at the source. */
         MISSING,
-        /** They could not be read or written. */
+        /** The offsets could not be read or written. */
         FAILED
     }
 }

@@ -42,7 +42,10 @@ final class ContinuityCheck {
         void stop(Step step, CopyRules.Stop stop);
     }
 
-    /** The source's leader of an epoch continues the copy that ends at {@code end}, from offset {@code from} on. */
+    /**
+     * Confirms that the source's leader in {@code leaderEpoch} continues the copy that ends at {@code end}. The next
+     * fetch starts at {@code from}.
+     */
     private record Confirmed(int leaderEpoch, long end, long from) {}
 
     private final MirrorPorts ports;
@@ -58,7 +61,10 @@ final class ContinuityCheck {
         this.failures = failures;
     }
 
-    /** Returns those of a round's partitions that may be fetched, and forgets all that are not in the round. */
+    /**
+     * Returns the partitions of a round that may be fetched, and forgets the confirmations of partitions that are not
+     * in the round.
+     */
     List<Step> confirm(List<Step> steps) throws IOException {
         confirmed
                 .keySet()
@@ -67,7 +73,10 @@ final class ContinuityCheck {
         return steps.stream().filter(this::isConfirmed).toList();
     }
 
-    /** Advances a confirmation to the end of what was fetched under it. If that append fails, it must be forgotten. */
+    /**
+     * Advances a confirmation to the end of the batches being appended. If the append fails, callers must call
+     * {@code forget}.
+     */
     void appending(Step step, long end) {
         confirmed.put(step.task().id(), new Confirmed(step.task().leaderEpoch(), end, end));
     }
@@ -97,7 +106,8 @@ final class ContinuityCheck {
     }
 
     /**
-     * A partition without a copied batch has nothing to lose. It is fetched from 0 on, until the source refuses that.
+     * Checks the leader epochs of copies against the source. A partition without a copied batch needs no check: it is
+     * fetched from offset 0 until the source refuses that offset.
      */
     private void checkEpochs(List<Step> steps) throws IOException {
         var request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
@@ -160,7 +170,10 @@ final class ContinuityCheck {
         }
     }
 
-    /** A source that was restored from a copy of its disks uses the same epochs again, for other records. */
+    /**
+     * Compares the last copied batch with the source's. Epochs are not enough: a source that was restored from a copy
+     * of its disks reuses them for other records.
+     */
     private void compareLastBatch(Step step) throws IOException {
         var position = new SourceCluster.Position(
                 step.task().topic(), step.task().id().partition(), step.task().leaderEpoch(), step.end() - 1);

@@ -22,7 +22,7 @@ final class CopyBounds {
         this.layout = layout;
     }
 
-    /** The end of the copy; an earlier one if that reaches an offset already. */
+    /** The end offset of the copy. Returns a cached, possibly earlier end if that already reaches {@code offset}. */
     long end(PartitionId id, long offset) throws IOException {
         long end = ends.getOrDefault(id, -1L);
         return end >= offset ? end : ends.merge(id, ports.end(id), Math::max);

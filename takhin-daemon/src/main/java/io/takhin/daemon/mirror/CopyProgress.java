@@ -36,7 +36,7 @@ final class CopyProgress implements CoveredOffsets.Copies {
 
     /**
      * The ends of the topics that the mirror copies, has yet to create, or has promoted, since a forced promotion can
-     * leave results at the source. It is {@link #NEVER} for records that will not be copied.
+     * leave results at the source. An end is {@link #NEVER} if the partition's records will not be copied.
      */
     Map<TopicPartition, Long> sourceEnds(Mirror mirror, SourceCluster source) throws IOException {
         var image = ports.backend().metadata();
@@ -66,7 +66,10 @@ final class CopyProgress implements CoveredOffsets.Copies {
         return ends;
     }
 
-    /** A mirror that copies a rehearsed topic again serves the applications of the one that has promoted it. */
+    /**
+     * The names of this mirror, and of the mirrors of the same source that have promoted a matching topic. A mirror
+     * that copies a topic again after a rehearsal serves the applications of the mirror that promoted it.
+     */
     private static List<String> relatedMirrors(Mirror mirror, List<Mirror> all) {
         var matches = Pattern.compile(mirror.settings().topics()).asMatchPredicate();
         return all.stream()
@@ -77,7 +80,10 @@ final class CopyProgress implements CoveredOffsets.Copies {
                 .toList();
     }
 
-    /** Results that were written with acks=1 can be beyond the high watermark. */
+    /**
+     * The log end offsets at the source, or its high watermarks if that request fails. Results that were written with
+     * acks=1 can be beyond the high watermark.
+     */
     private static Map<TopicPartition, Long> logEnds(SourceCluster source, List<SourceLayout.Topic> topics)
             throws IOException {
         try {
@@ -87,7 +93,7 @@ final class CopyProgress implements CoveredOffsets.Copies {
         }
     }
 
-    /** The sums of offsets. */
+    /** The sum of the offsets of each topic. */
     static Map<String, Long> byTopic(Map<TopicPartition, Long> offsets) {
         return offsets.entrySet().stream()
                 .collect(Collectors.toMap(offset -> offset.getKey().topic(), Map.Entry::getValue, Long::sum));

@@ -11,9 +11,9 @@ import java.util.Optional;
  * Decides whether fetched batches continue a mirrored partition. Pure.
  *
  * <p>A source removes a tombstone, or the marker of a transaction, {@code delete.retention.ms} after compaction has
- * removed what it refers to. If that was copied before, the copy would keep a deleted key, or a transaction without an
- * end. It can't have happened if the copy had all records, or began, less than that time ago. Otherwise any sign of
- * compaction in the batches stops the partition.
+ * removed what it refers to. If the removed records were copied before, the copy would keep a deleted key, or a
+ * transaction without an end. It can't have happened if the copy had all records, or began, less than that time ago.
+ * Otherwise any sign of compaction in the batches stops the partition.
  */
 final class CopyRules {
 
@@ -77,7 +77,9 @@ final class CopyRules {
                 : new Append(batches, end, timestampMs);
     }
 
-    /** Whether bytes are not the beginning of a batch that a limit of the fetch has cut off. */
+    /**
+     * Whether the bytes are invalid, rather than the beginning of a batch that a size limit of the fetch has cut off.
+     */
     private static boolean isMalformed(ByteBuffer bytes) {
         return bytes.remaining() > BatchFormat.MAGIC
                 && (bytes.get(BatchFormat.MAGIC) != BatchFormat.MAGIC_VALUE
@@ -94,8 +96,8 @@ final class CopyRules {
      * Whether the source has another batch at the offsets of the last copied one, by their headers. Compaction keeps
      * the offsets of a batch. It changes its largest timestamp only if it removes records.
      *
-     * @param here the beginning of what a read before the end of the copy has returned here; may be empty
-     * @param there the same of the source
+     * @param here the first bytes that a read of the copy's last offset returned in this cluster; may be empty
+     * @param there the first bytes that the same read returned at the source
      */
     static Optional<Stop> replacement(ByteBuffer here, ByteBuffer there, long end) {
         if (!hasRecordsBefore(here, end) || !hasRecordsBefore(there, end)) {
@@ -120,8 +122,8 @@ final class CopyRules {
     }
 
     /**
-     * Compaction changes the offsets of converted batches, and those of format 0 have no timestamps, so only unchanged
-     * ones can be compared.
+     * Whether two batches that were converted from an old format differ. Compaction changes the offsets of such
+     * batches, and those of format 0 have no timestamps, so only unchanged batches can be compared.
      */
     private static boolean isOtherConversion(ByteBuffer here, ByteBuffer there) {
         return here.getLong(0) == there.getLong(0)
@@ -140,7 +142,7 @@ final class CopyRules {
     /**
      * Whether the source still has the last copied batch, by its answer for the epoch of that batch (KIP-320).
      *
-     * @param epoch the largest epoch of the source up to that one
+     * @param epoch the largest epoch of the source up to {@code copiedEpoch}
      * @param endOffset where that epoch ends at the source
      */
     static Optional<Stop> truncation(int copiedEpoch, long copiedEnd, int epoch, long endOffset) {

@@ -7,7 +7,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * A partition to copy.
  *
- * @param leaderEpoch that of its leader at the source
+ * @param leaderEpoch the epoch of the partition's leader at the source
  * @param tombstoneMs how long the source keeps tombstones; or {@link #NOT_COMPACTED}
  */
 record CopyTask(PartitionId id, SourceLayout.Topic topic, int leaderEpoch, long tombstoneMs, PartitionLag lag) {

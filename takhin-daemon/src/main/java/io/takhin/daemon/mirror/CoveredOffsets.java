@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * the markers of transactions, which can be written after their offsets have become visible. The oldest checkpoint that
  * is not covered is kept, so that offsets advance although the copy always lags.
  *
- * <p>An offset that has fallen was set back to an unknown position, and the results since then may not be copied. It
+ * <p>An offset that has decreased was reset to an unknown position, and the results since then may not be copied. It
  * counts as 0 until a later checkpoint is covered. Not thread-safe.
  */
 final class CoveredOffsets {
 
     /**
-     * One look at the source.
+     * One observation of the source.
      *
      * @param offsets by consumer group
      * @param ends the ends of all topics of the mirror, read after the offsets
@@ -50,12 +50,14 @@ final class CoveredOffsets {
     private long count;
     private Checkpoint previous = NONE;
 
-    /** By consumer group, the partitions whose offsets have fallen since the covered checkpoint. */
+    /** By consumer group, the partitions whose offsets have decreased since the covered checkpoint. */
     private Map<String, Set<NamedPartition>> fallen = new HashMap<>();
 
     private Map<String, Set<NamedPartition>> fallenSincePending = new HashMap<>();
 
-    /** Takes in the newest checkpoint; returns a partition that keeps it from being covered. */
+    /**
+     * Processes the newest checkpoint; returns a lagging partition that keeps it from being covered, if there is one.
+     */
     Optional<TopicPartition> advance(Checkpoint newest, Copies copies) throws IOException {
         observe(newest.offsets);
         var lagging = copies.lagging(newest.ends);
@@ -88,7 +90,10 @@ final class CoveredOffsets {
         fallenSincePending = new HashMap<>();
     }
 
-    /** Notes which offsets have fallen. Must see every look, also one whose ends can't be read. */
+    /**
+     * Records which offsets have decreased. Must be called for every observation, even if the source's end offsets
+     * can't be read.
+     */
     void observe(Map<String, Map<NamedPartition, Committed>> newest) {
         newest.forEach((group, offsets) -> offsets.forEach((partition, now) -> {
             var before = Stream.of(previous, pending, covered)
@@ -104,7 +109,10 @@ final class CoveredOffsets {
         previous = new Checkpoint(newest, Map.of());
     }
 
-    /** A partition that has left the mirror, or has lost records at the source, may never reach its earlier end. */
+    /**
+     * Whether no end offset has decreased between two checkpoints. A partition that has left the mirror, or has lost
+     * records at the source, may never reach its earlier end.
+     */
     private static boolean continues(Checkpoint later, Checkpoint earlier) {
         return earlier.ends.entrySet().stream()
                 .allMatch(end -> later.ends.getOrDefault(end.getKey(), -1L) >= end.getValue());
@@ -115,7 +123,7 @@ final class CoveredOffsets {
         return count;
     }
 
-    /** Those of a consumer group. */
+    /** The covered offsets of a consumer group. */
     Map<NamedPartition, Committed> of(String group) {
         var offsets = new HashMap<>(covered.offsets.getOrDefault(group, Map.of()));
         fallen.getOrDefault(group, Set.of()).forEach(partition -> offsets.put(partition, new Committed(partition, 0)));

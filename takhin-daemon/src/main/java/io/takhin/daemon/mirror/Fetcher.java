@@ -46,7 +46,7 @@ final class Fetcher implements ContinuityCheck.Failures {
         /** Whether a partition is to be fetched now. */
         boolean copies(PartitionId id);
 
-        /** Stops a partition whose copy ends at an offset, or at any for -1. */
+        /** Stops a partition if its copy ends at {@code end}, or regardless of its end if {@code end} is -1. */
         void stop(PartitionId id, long end, CopyRules.Stop stop);
 
         /** Requests that the source's leaders are looked up again. */
@@ -88,10 +88,10 @@ final class Fetcher implements ContinuityCheck.Failures {
     /** The partitions that have failed, with the time of their next attempt. */
     private final Map<PartitionId, Long> delayed = new HashMap<>();
 
-    /** The appends of the previous round that it has not waited for. */
+    /** The appends of the previous round that this fetcher has not waited for yet. */
     private Map<PartitionId, Pending> inFlight = Map.of();
 
-    /** The memory that is reserved for them. */
+    /** The memory that is reserved for the appends in flight. */
     private long inFlightBytes;
 
     private volatile List<CopyTask> tasks;
@@ -235,7 +235,8 @@ final class Fetcher implements ContinuityCheck.Failures {
                 fail(step, "the source refuses the fetch: " + error);
             }
         }
-        // A batch above the limit of a partition is returned only to the first one with records.
+        // Rotates the order: the source returns a batch above the per-partition limit only for the first partition with
+        // records.
         turn += served == ready.size() ? 1 : Math.max(1, served);
         return bytes;
     }
@@ -253,8 +254,8 @@ final class Fetcher implements ContinuityCheck.Failures {
             case CopyRules.Stop stop -> stop(step, stop);
             case CopyRules.Append append -> {
                 int size = append.batches().remaining();
-                // Without its first batch, the start of a partition is known only if the source is empty.
-                // That it was empty is stored too, so that later records can't be deleted there unnoticed.
+                // Until its first batch is fetched, the start of a partition is known only if the source is empty. That
+                // the source was empty is stored too, so that later records can't be deleted there unnoticed.
                 boolean writes = size > 0
                         || (from == data.highWatermark()
                                 && (from > step.end()
@@ -307,7 +308,7 @@ final class Fetcher implements ContinuityCheck.Failures {
         var step = pending.step;
         switch (MirrorPorts.await(pending.outcome, MirrorPorts.TIMEOUT)) {
             case Outcome.Done<Appended> _ -> {
-                // A failure of the round in between remains visible.
+                // Does not clear a failure from the round that ran while this append was in flight.
                 if (!delayed.containsKey(step.task().id())) {
                     step.task().lag().copied(pending.next.progress(), pending.lastTimestampMs);
                 }

@@ -31,9 +31,11 @@ final class KafkaConfigTable {
         EQUAL,
         /** Reported if it is enabled only at the source. */
         ENABLED,
-        /** It has no counterpart, and is reported if the source does not have Kafka's default. */
+        /**
+         * The config has no counterpart in this cluster, and is reported if the source does not have Kafka's default.
+         */
         IF_CHANGED,
-        /** It does not change what a client may do, or can only forbid what is allowed here. */
+        /** The config does not change what a client may do, or can only forbid what this cluster allows. */
         NONE
     }
 
@@ -57,8 +59,8 @@ final class KafkaConfigTable {
                 min.insync.replicas unclean.leader.election.enable errors.deadletterqueue.group.enable
                 local.retention.*
                 """),
-            // The first name brokers of the source, old formats are converted, no storage is tiered here, and the last
-            // is translated.
+            // Throttled replicas name brokers of the source, old formats are converted, this cluster has no tiered
+            // storage, and message.timestamp.difference.max.ms is translated.
             row(Rule.NONE, """
                 *.throttled.replicas message.format.version message.downconversion.enable remote.*
                 message.timestamp.difference.max.ms

@@ -28,8 +28,8 @@ record LegacyBatches(DecompressionLimit decompression) {
     static final int CONVERTED_BYTES_MAX = 16 << 20;
 
     /**
-     * Converts the messages at the beginning of fetched bytes, as many as keep the result about as large, and omits the
-     * rest. Bytes that begin with a batch or with a damaged message are returned as they are.
+     * Converts the messages at the beginning of fetched bytes, until the result is about as large as the input, and
+     * omits the rest. Bytes that begin with a batch or with a damaged message are returned as they are.
      */
     ByteBuffer converted(ByteBuffer fetched) {
         if (!isLegacy(fetched, 0)) {
@@ -107,7 +107,8 @@ record LegacyBatches(DecompressionLimit decompression) {
         if (value.remaining() > CONVERTED_BYTES_MAX) {
             throw new IOException("too large");
         }
-        // Snappy allocates the size that a block claims. The limit expects the header of a batch.
+        // Snappy allocates the size that a block claims, so the size is checked first. DecompressionLimit expects a
+        // batch header before the data.
         var framed = ByteBuffer.allocate(BatchFormat.RECORDS + value.remaining())
                 .putShort(BatchFormat.ATTRIBUTES, outer.compressionType().id)
                 .put(BatchFormat.RECORDS, value, value.position(), value.remaining());

@@ -52,11 +52,11 @@ final class MetadataSync {
     /**
      * The state of the periodic runs.
      *
-     * @param ageMs the time since the last complete one began, null if there was none
+     * @param ageMs the time since the last complete run began, null if there was none
      * @param heldMs see {@link SourceOffsets#heldMs}
-     * @param failingMs for how long they have failed
-     * @param failure why the last one failed, null if it has not
-     * @param conflicts those of the last one, see {@link Result}
+     * @param failingMs for how long the runs have failed
+     * @param failure why the last run failed, null if it has not
+     * @param conflicts the conflicts of the last run, see {@link Result}
      * @param skipping whether an application has moved here without an offset that it has at the source
      */
     record Report(
@@ -70,7 +70,10 @@ final class MetadataSync {
 
     private record Last(long completeMs, long failingSinceMs, Result result) {
 
-        /** A run that has not reached the consumer groups keeps what is known of them, for a forced promotion. */
+        /**
+         * The state after a run. If the run failed before it reached the consumer groups, their previous results are
+         * kept for a forced promotion.
+         */
         Last next(Result run, long startMs) {
             if (run.failure == null) {
                 return new Last(startMs, -1, run);
@@ -102,7 +105,7 @@ final class MetadataSync {
         this.security = new SourceSecurity(ports, mirror.name());
     }
 
-    /** Whether it connects as a mirror requires now. */
+    /** Whether this instance was started with the mirror's current source settings and source cluster id. */
     boolean serves(Mirror mirror) {
         return mirror.source().equals(started.source())
                 && mirror.sourceClusterId().equals(started.sourceClusterId());
@@ -153,8 +156,8 @@ final class MetadataSync {
     }
 
     /**
-     * Runs once: for everything, or before a promotion for the configs of its topics, all committed offsets, ACLs and
-     * quotas.
+     * Runs one update, of everything if {@code only} is empty. Otherwise it prepares a promotion: it updates the
+     * configs of the topics in {@code only}, and all committed offsets, ACLs and quotas.
      */
     Result now(List<String> only) throws InterruptedException {
         return update(only, () -> false);
@@ -189,7 +192,7 @@ final class MetadataSync {
         var conflicts = new ArrayList<String>();
         var groups = new ArrayList<ConsumerGroupResult>();
         try {
-            // Fails on a deposed leader.
+            // The refresh fails on a deposed leader.
             var mirror = MirrorPorts.done(ports.backend().refresh(MirrorPorts.TIMEOUT))
                     .control()
                     .mirror(started.name())
@@ -260,7 +263,8 @@ final class MetadataSync {
             throws IOException {
         var image = ports.backend().metadata();
         var pattern = Pattern.compile(mirror.settings().topics());
-        // It comes from the same image as the topics, so that a topic that was just promoted is not a conflict.
+        // The promoted topics come from the same image as the topics, so that a topic that was just promoted is not a
+        // conflict.
         var promoted =
                 Set.copyOf(image.control().mirror(mirror.name()).orElse(mirror).promoted());
         var followed = new ArrayList<SourceLayout.Topic>();
@@ -320,7 +324,8 @@ final class MetadataSync {
                     .addKeyValue("topic", original.name())
                     .log("Created the copy of a topic");
         } else if (copy.get().isMirroredBy(mirror.name())) {
-            // First, because a full node refuses more partitions, and a longer retention must not wait for that.
+            // Configs come before partitions: a full node refuses more partitions, and a longer retention must not wait
+            // for them.
             if (!configs.equals(copy.get().configs())) {
                 var removed = copy.get().configs().keySet().stream()
                         .filter(name -> !configs.containsKey(name))

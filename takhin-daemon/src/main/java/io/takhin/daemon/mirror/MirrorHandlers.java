@@ -135,7 +135,7 @@ final class MirrorHandlers implements MirrorAdmin {
         }
     }
 
-    /** Connects to a source, which must have an id unless that is null, and returns its id. */
+    /** Connects to a source and returns its cluster id, which must equal {@code clusterId} unless that is null. */
     private String contact(MirrorSource source, @Nullable String clusterId, Duration timeout) {
         try (var client =
                 new SourceCluster(source, clusterId, ports.memory(), ports.tokens()).within(timeout.dividedBy(2))) {
@@ -181,7 +181,7 @@ final class MirrorHandlers implements MirrorAdmin {
         if (request.dryRun()) {
             return new MirrorReply(Change.CREATED, true, request.name(), notes.all());
         }
-        // The topics exist on return, unless there are very many.
+        // Runs a first update, so that the topics exist on return unless there are very many.
         try {
             var result = nodes.sync(request.name(), List.of(), timeout.dividedBy(3));
             Stream.concat(Stream.ofNullable(result.failure()), result.notes().stream())
@@ -297,7 +297,7 @@ final class MirrorHandlers implements MirrorAdmin {
             return new MirrorReply(Change.DELETED, true, mirror.name(), List.of());
         }
         if (request.deleteTopics()) {
-            // A paused mirror does not create them again.
+            // Pauses the mirror first, so that it does not create the deleted topics again.
             change(new MirrorChange.Alter(MirrorAlter.Request.pausing(mirror.name(), true, false)), false, timeout);
             for (var topic : backend.metadata().topicsOf(mirror)) {
                 try {

@@ -65,7 +65,7 @@ record MirrorNodes(Backend backend, Function<MirrorRequest, CompletableFuture<Re
             try {
                 replies.put(node, MirrorPorts.await(answer, Duration.ofNanos(deadlineNanos - System.nanoTime())));
             } catch (IOException e) {
-                // Callers notice what the missing reply would have covered.
+                // The node is left out of the result, and callers handle its missing reply.
             }
         });
         return replies;

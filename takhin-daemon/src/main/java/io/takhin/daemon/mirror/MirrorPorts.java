@@ -119,12 +119,15 @@ public record MirrorPorts(
                 .offset();
     }
 
-    /** The same for all partitions of some topics, in their order. */
+    /**
+     * The end offsets of all partitions of the given topics, in order, including everything that was acknowledged
+     * before the call.
+     */
     Map<TopicPartition, Long> ends(List<TopicState> topics) throws IOException {
         return ends(topics, Isolation.READ_UNCOMMITTED);
     }
 
-    /** The same for readers with an isolation level. */
+    /** The end offsets of all partitions of the given topics, in order, as readers with an isolation level see them. */
     Map<TopicPartition, Long> ends(List<TopicState> topics, Isolation isolation) throws IOException {
         var names = new LinkedHashMap<PartitionId, TopicPartition>();
         topics.forEach(topic ->
@@ -147,7 +150,7 @@ public record MirrorPorts(
                 .collect(Collectors.toMap(ConsumerGroupAdmin.Group::name, Application.Presence::of, (a, _) -> a));
     }
 
-    /** Adds to what the source shows about an application what this cluster does. */
+    /** Combines the state of an application at the source with its presence and offsets in this cluster. */
     Application application(
             String group,
             Application.Activity activity,
@@ -170,12 +173,12 @@ public record MirrorPorts(
         return offsets;
     }
 
-    /** Waits for this cluster; a rejection is an exception too. */
+    /** Waits for the outcome of a request to this cluster and returns its value; also throws for a rejection. */
     static <T> T done(Future<Outcome<T>> reply) throws IOException {
         return value(await(reply, TIMEOUT));
     }
 
-    /** The value of an outcome; any other one is an exception. */
+    /** The value of a successful outcome; throws if the request was rejected or its outcome is unknown. */
     static <T> T value(Outcome<T> outcome) throws IOException {
         return switch (outcome) {
             case Outcome.Done<T>(var value) -> value;

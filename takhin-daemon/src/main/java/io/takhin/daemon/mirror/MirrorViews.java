@@ -23,7 +23,7 @@ final class MirrorViews {
 
     private MirrorViews() {}
 
-    /** The state of two parts of a topic together. A lag is unknown if that of a part is. */
+    /** Merges the states of two sets of partitions of a topic. The lag is unknown if it is unknown for either set. */
     static MirrorStatus.Topic merge(MirrorStatus.Topic a, MirrorStatus.Topic b) {
         var worse = b.state().compareTo(a.state()) > 0 ? b : a;
         return new MirrorStatus.Topic(
@@ -91,7 +91,7 @@ final class MirrorViews {
         return sync.heldMs() > SYNC_CURRENT_MS ? State.CATCHING_UP : State.CURRENT;
     }
 
-    /** The topics that have some of the partitions in a scope, with the state of those. */
+    /** The state of each mirrored topic that has partitions in {@code scope}, based on those partitions. */
     private static List<MirrorStatus.Topic> topics(
             Mirror mirror, MetadataImage image, List<MirrorRequest.NodeReport> reports, Predicate<PartitionId> scope) {
         var parts = reports.stream()

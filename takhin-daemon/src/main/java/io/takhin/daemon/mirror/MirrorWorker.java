@@ -68,7 +68,10 @@ final class MirrorWorker implements Fetcher.Worker {
         this.source = new SourceCluster(mirror, ports);
     }
 
-    /** Whether it connects as a mirror requires now. */
+    /**
+     * Whether the mirror is not paused, and this worker was started with its current source settings and source cluster
+     * id.
+     */
     boolean serves(Mirror mirror) {
         return !mirror.paused()
                 && mirror.source().equals(started.source())
@@ -137,7 +140,8 @@ final class MirrorWorker implements Fetcher.Worker {
         var tasks = new HashMap<HostPort, List<CopyTask>>();
         if (!topics.isEmpty()) {
             var layout = source.layout(topics.stream().map(TopicState::name).toList());
-            // Those of the copy are outdated after a pause or an outage, when they matter most.
+            // Uses the source's configs: those of the copy are outdated after a pause or an outage, when they matter
+            // most.
             var configs = SourceConfigs.of(source, layout.topics().values(), ports, new Notes());
             topics.forEach(topic -> route(
                     layout, topic, configs.get(topic.name()), byTopic.getOrDefault(topic.id(), List.of()), tasks));
@@ -198,7 +202,10 @@ final class MirrorWorker implements Fetcher.Worker {
         return fetcher;
     }
 
-    /** A deposed leader may have checked an outdated end of the copy, so that is confirmed first. */
+    /**
+     * Stores the pending stops. Confirms the end of each copy first, because a deposed leader may have checked an
+     * outdated end.
+     */
     private void storeStops() {
         var all = found.values().stream().limit(STOPS_MAX).toList();
         try {

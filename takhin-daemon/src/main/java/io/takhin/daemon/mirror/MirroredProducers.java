@@ -52,7 +52,9 @@ final class MirroredProducers {
         uncounted.remove(id);
     }
 
-    /** The partitions that must wait: none, or all with many producers while there are too many. */
+    /**
+     * The partitions that must pause: while the total is over the limit, all those with many producers; otherwise none.
+     */
     Set<PartitionId> overLimit() {
         long all = counted.values().stream().mapToLong(Integer::longValue).sum();
         return all * PRODUCER_BYTES <= ports.memory().producerBytesMax()
@@ -63,7 +65,7 @@ final class MirroredProducers {
                         .collect(Collectors.toSet());
     }
 
-    /** Forgets other partitions than these, and counts those again that wait. */
+    /** Forgets all partitions except those in {@code led}, and recounts the producers of the paused ones. */
     void review(Set<PartitionId> led) throws IOException {
         counted.keySet().retainAll(led);
         uncounted.keySet().retainAll(led);

@@ -41,7 +41,10 @@ public final class Mirrors implements AutoCloseable {
     private final Map<String, MirrorWorker> workers = new ConcurrentHashMap<>();
     private final Map<String, MetadataSync> syncs = new ConcurrentHashMap<>();
 
-    /** What this node has committed as the metadata leader, by mirror and consumer group. It outlasts a new login. */
+    /**
+     * The offsets that this node has committed as the metadata leader, by mirror and consumer group. They are kept when
+     * the login to the source changes.
+     */
     private final Map<String, Map<String, WrittenOffsets>> written = new ConcurrentHashMap<>();
 
     /** The runs that operators have requested, by id, until shortly after their end. */
@@ -194,7 +197,10 @@ public final class Mirrors implements AutoCloseable {
                 .toList();
     }
 
-    /** What the health says about mirrors: a stopped partition, a name conflict, or a lasting failure on this node. */
+    /**
+     * The mirror problem for the health report: a stopped partition, a name conflict, or a persistent failure on this
+     * node.
+     */
     public Optional<String> problem() {
         var image = backend.metadata();
         return image.control().allMirrors().stream()

@@ -85,14 +85,14 @@ final class OffsetFetches {
      */
     record Fetched(Map<NamedPartition, Committed> offsets, boolean unstable) {}
 
-    /** Divides consumer groups into those for one call of {@link #batch}. */
+    /** Divides consumer groups into lists with the same coordinator, one for each call of {@link #batch}. */
     static List<List<SourceGroup>> batches(Collection<SourceGroup> groups) {
         return groups.stream().collect(Collectors.groupingBy(SourceGroup::coordinator)).values().stream()
                 .flatMap(own -> own.stream().gather(Gatherers.windowFixed(GROUPS_PER_BATCH)))
                 .toList();
     }
 
-    /** The offsets of a consumer group, which are requested unless its batch has returned them. */
+    /** The offsets of a consumer group. Requests them from the source unless {@code batch} has them. */
     static Fetched of(SourceCluster source, SourceGroup group, Map<String, List<Offset>> batch) throws IOException {
         var batched = batch.get(group.name());
         var stable = batched == null ? single(source, group.coordinator(), group.name(), true) : batched;

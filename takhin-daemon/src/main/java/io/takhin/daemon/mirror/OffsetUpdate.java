@@ -36,7 +36,10 @@ record OffsetUpdate(
         CopyBounds bounds,
         Map<String, WrittenOffsets> written) {
 
-    /** What the mirror does with the partitions that a consumer group reads. The calling thread must own the client. */
+    /**
+     * Classifies each partition that a consumer group reads by how the mirror treats it. The calling thread must own
+     * the client.
+     */
     List<Input> inputs(
             SourceCluster source, String group, Collection<Committed> offsets, Map<NamedPartition, Committed> covered)
             throws IOException {
@@ -79,7 +82,10 @@ record OffsetUpdate(
                 : new Application.Outside(there);
     }
 
-    /** Commits the offsets of a consumer group here, as far as they follow. Empty if there is nothing to report. */
+    /**
+     * Commits in this cluster the offsets of a consumer group that can be copied. Returns empty if there is nothing to
+     * report.
+     */
     Optional<ConsumerGroupResult> apply(String group, Application.Activity activity, List<Input> inputs)
             throws IOException {
         var app = ports.application(group, activity, inputs, presence);
@@ -110,7 +116,7 @@ record OffsetUpdate(
             }
         }
         if (!changes.isEmpty()) {
-            // The outcome may be unknown.
+            // Forgets the previous offsets first, because the outcome of the commit may be unknown.
             last.forget(changes.keySet());
             MirrorPorts.done(ports.groups().commit(app.name(), List.copyOf(changes.values()), MirrorPorts.TIMEOUT));
             changes.forEach((id, offset) -> last.committed(id, offset.offset(), nowMs));

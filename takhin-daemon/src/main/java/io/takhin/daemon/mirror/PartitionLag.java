@@ -38,7 +38,8 @@ final class PartitionLag {
     }
 
     /**
-     * Notes the answer to a request that was sent at a time, and returns the progress once the copy ends at an offset.
+     * Records the response to a fetch that was sent at {@code sentMs}, and returns the progress that applies once the
+     * copy ends at {@code endOffset}.
      */
     synchronized MirrorProgress answered(MirrorProgress before, long sentMs, long highWatermark, long endOffset) {
         sourceEnd = highWatermark;
@@ -65,12 +66,12 @@ final class PartitionLag {
         failure = Notes.line(reason);
     }
 
-    /** For how long all attempts have failed; 0 if the last one has not. */
+    /** For how long all attempts have failed; 0 if the last attempt succeeded. */
     synchronized long failingMs(long nowMs) {
         return failure == null ? 0 : nowMs - failingSinceMs;
     }
 
-    /** The state as that of a topic with one partition. */
+    /** The state of this partition, in the form of a topic with one partition. */
     synchronized MirrorStatus.Topic view(String topic, int partition, long endOffset, long nowMs) {
         Long records = sourceEnd < 0 || failure != null ? null : Math.max(0, sourceEnd - endOffset);
         long ageMs = Math.max(0, nowMs - (complete ? sinceMs : lastTimestampMs));
@@ -79,7 +80,7 @@ final class PartitionLag {
                 : sourceEnd < 0
                         ? MirrorStatus.State.UNKNOWN
                         : complete && ageMs <= CURRENT_MS ? MirrorStatus.State.CURRENT : MirrorStatus.State.CATCHING_UP;
-        // A pending fetch would have returned new records at once.
+        // An idle partition has no lag: the pending fetch would have returned new records at once.
         boolean idle = state == MirrorStatus.State.CURRENT
                 && sourceEnd <= endOffset
                 && ageMs <= 3 * SourceCluster.FETCH_WAIT_MS;

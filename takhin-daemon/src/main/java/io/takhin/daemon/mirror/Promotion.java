@@ -60,7 +60,10 @@ final class Promotion {
     private final Duration timeout;
     private final Notes warnings = new Notes(WARNINGS_MAX);
 
-    /** What happens after the checks, so that a line for each partition can't displace it. */
+    /**
+     * Warnings about the steps after the checks. They are kept separately, so that warnings for each partition can't
+     * displace them.
+     */
     private final Notes effects = new Notes(WARNINGS_MAX);
 
     /** The ends of the copies when they were checked. */
@@ -107,14 +110,17 @@ final class Promotion {
     }
 
     /** Refuses the promotion, or with force only warns. */
-    private void obstacle(String reason, String hint) {
+    private void refuseOrWarn(String reason, String hint) {
         if (!request.force()) {
             throw TakhinException.of(ErrorCode.REFUSED, Notes.line(reason)).withHint(hint);
         }
         warnings.add(reason);
     }
 
-    /** Returns the ends of the source; none if it can't be asked. */
+    /**
+     * Checks that the topics can be promoted. Returns the end offsets at the source; none if the source can't be
+     * checked.
+     */
     private Map<TopicPartition, Long> check(SourceCluster source, List<TopicState> topics)
             throws IOException, InterruptedException {
         refuseStops(mirror.stops(), topics);
@@ -122,7 +128,7 @@ final class Promotion {
         try {
             ends = quietEnds(source, topics);
         } catch (IOException e) {
-            obstacle("the source can't be checked: " + e.getMessage(), "if the source is gone, add --force");
+            refuseOrWarn("the source can't be checked: " + e.getMessage(), "if the source is gone, add --force");
             warnings.add("consumer groups continue from the offsets that were copied last, unless those are older than"
                     + " groups.offsetsRetention, and may read records again;"
                     + " one whose offsets were changed here continues from those and may skip records, even if it is"
@@ -138,13 +144,13 @@ final class Promotion {
         for (var copy : copied.entrySet()) {
             var there = ends.get(copy.getKey());
             if (there != null && !there.equals(copy.getValue())) {
-                obstacle(
+                refuseOrWarn(
                         copy.getKey() + " ends at offset " + copy.getValue() + " here and at " + there
                                 + " at the source",
                         "wait until takhin mirror status shows no lag");
             }
         }
-        // A mirror that was just resumed may have found them meanwhile.
+        // Checks for stopped partitions again: a mirror that was just resumed may have stopped some meanwhile.
         var later = MirrorPorts.done(ports.backend().refresh(MirrorPorts.TIMEOUT))
                 .control()
                 .mirror(mirror.name())
@@ -153,7 +159,7 @@ final class Promotion {
         refuseStops(
                 later.stream().filter(stop -> !mirror.stops().contains(stop)).toList(), topics);
         if (mirror.paused()) {
-            obstacle(
+            refuseOrWarn(
                     "the mirror is paused, so it would not have noticed that the source has replaced records",
                     "resume it with: takhin mirror resume " + mirror.name());
         }
@@ -172,7 +178,10 @@ final class Promotion {
                 .forEach(note -> warnings.add("at the last update: " + note));
     }
 
-    /** A consumer group that was only tried here would continue from the offsets of that trial. */
+    /**
+     * Warns of consumer groups that have had members in this cluster. After a mere trial run, they would continue from
+     * the offsets of that trial.
+     */
     private void warnOfJoinedGroups(List<TopicState> topics) {
         var names = topics.stream().map(TopicState::name).collect(Collectors.toSet());
         try {
@@ -193,14 +202,14 @@ final class Promotion {
         for (var topic : topics) {
             stops.stream()
                     .filter(stop -> stop.topic().equals(topic.id()))
-                    .forEach(stop -> obstacle(
+                    .forEach(stop -> refuseOrWarn(
                             topic.name() + "-" + stop.partition() + " is stopped: " + stop.text(),
                             "delete the topic here to copy it again, which deletes the offsets of groups that"
                                     + " have moved, or accept the copy with --force"));
         }
     }
 
-    /** The topics at the source, without those that are gone there. */
+    /** The source topics of these copies, without those that no longer exist at the source. */
     private List<SourceLayout.Topic> originals(SourceCluster source, List<TopicState> topics) throws IOException {
         var layout = source.layout(topics.stream().map(TopicState::name).toList());
         var originals = new ArrayList<SourceLayout.Topic>();
@@ -209,13 +218,13 @@ final class Promotion {
                 var original = layout.sourceOf(topic);
                 originals.add(original);
                 if (original.partitions() != topic.partitionCount()) {
-                    obstacle(
+                    refuseOrWarn(
                             "topic " + topic.name() + " has " + topic.partitionCount() + " partitions here and "
                                     + original.partitions() + " at the source",
                             "see takhin mirror status " + mirror.name());
                 }
             } catch (IOException e) {
-                obstacle(e.getMessage() + ", so its copy may be incomplete", "accept the copy with --force");
+                refuseOrWarn(e.getMessage() + ", so its copy may be incomplete", "accept the copy with --force");
             }
         }
         return originals;
@@ -230,9 +239,9 @@ final class Promotion {
         var ends = source.offsets(originals, Bound.HIGH_WATERMARK);
         ends.forEach((partition, end) -> {
             if (!end.equals(before.get(partition))) {
-                obstacle(partition + " still grows at the source", "stop its producers first");
+                refuseOrWarn(partition + " still grows at the source", "stop its producers first");
             } else if (!end.equals(stable.get(partition))) {
-                obstacle(
+                refuseOrWarn(
                         partition + " has an open transaction at the source, from offset " + stable.get(partition)
                                 + " on",
                         "wait until it is committed or has timed out");
@@ -249,7 +258,7 @@ final class Promotion {
             source.offsets(originals, Bound.LOG_END).forEach((partition, logEnd) -> {
                 long end = ends.getOrDefault(partition, logEnd);
                 if (logEnd > end) {
-                    obstacle(
+                    refuseOrWarn(
                             partition + " has offsets " + end + " to " + (logEnd - 1)
                                     + " at the source that can't be read there yet",
                             "stop its producers, and wait until it has enough in-sync replicas at the source");
@@ -269,11 +278,11 @@ final class Promotion {
                 var line = "group " + group.name() + ": " + group.problem();
                 switch (group.state()) {
                     case BEHIND, MISSING ->
-                        obstacle(
+                        refuseOrWarn(
                                 line,
                                 "stop it here and set its offsets with takhin group seek, or exclude it with takhin"
                                         + " mirror alter --groups");
-                    case HELD -> obstacle(line, "try again when takhin mirror status no longer names the group");
+                    case HELD -> refuseOrWarn(line, "try again when takhin mirror status no longer names the group");
                     case FOLLOWED, LOCAL, INCOMPLETE, FAILED ->
                         Optional.ofNullable(group.problem()).ifPresent(_ -> warnings.add(line));
                 }
@@ -283,7 +292,7 @@ final class Promotion {
                 throw new IOException(result.failure());
             }
         } catch (IOException e) {
-            obstacle(
+            refuseOrWarn(
                     "the configs and committed offsets could not be copied: " + e.getMessage(),
                     "try again, with a longer --timeout for many groups, or accept older offsets with --force");
         }

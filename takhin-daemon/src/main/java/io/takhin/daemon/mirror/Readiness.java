@@ -42,7 +42,7 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
      *
      * @param result empty if there is nothing to report
      * @param reset whether to delete the consumer group here first
-     * @param offsets those that it is to have here
+     * @param offsets the offsets that the consumer group should have in this cluster
      */
     record Verdict(Optional<ConsumerGroupResult> result, boolean reset, List<Committed> offsets) {}
 
@@ -66,7 +66,7 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
 
     private Verdict following(Application app) {
         var findings = Stream.of(
-                        elsewhere(app),
+                        uncopiedInputs(app),
                         related(app, onlyHere(app)),
                         copies(app).flatMap(input -> gap(app, input)),
                         related(app, activity(app)))
@@ -81,11 +81,11 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
     }
 
     /**
-     * In a promotion, an application that runs here and has no older offsets than at the source has moved, and has no
-     * result.
+     * The verdict for an application whose offsets in this cluster are not overwritten. In a promotion, an application
+     * that runs here and has no older offsets than at the source has moved, and has no result.
      */
     private Verdict leftAlone(Application app, String reason) {
-        // A coordinator accepts offsets for a consumer group with members only from those.
+        // While a consumer group has members, its coordinator accepts offsets only from them.
         var added = copies(app)
                 .filter(input ->
                         app.presence() != Presence.RUNNING && !app.here().containsKey(input.partition()))
@@ -96,7 +96,7 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
                 ? Stream.<Finding>empty()
                 : promoting.isEmpty() ? finding(State.LOCAL, reason) : related(app, activity(app));
         var findings =
-                Stream.of(elsewhere(app), copies(app).flatMap(input -> difference(app, input, reason)), remaining);
+                Stream.of(uncopiedInputs(app), copies(app).flatMap(input -> difference(app, input, reason)), remaining);
         return new Verdict(report(app, findings.flatMap(each -> each)), false, added);
     }
 
@@ -121,8 +121,8 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
     }
 
     /**
-     * Without a covered offset it keeps its own, or gets the start of the copy, because a consumer without any offset
-     * begins at the end by default.
+     * The offset to commit in this cluster. Without a covered offset, the application keeps its offset here or gets the
+     * start of the copy, because a consumer without any offset begins at the end by default.
      */
     private static Committed target(Application app, Copied input) {
         var safe = Stream.of(input.covered(), app.here().get(input.partition()))
@@ -148,7 +148,7 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
                 + " at the source, and may have been committed here; to follow again, delete the group here");
     }
 
-    /** Why it would not continue in a copied partition where it is at the source. */
+    /** Why the application would not resume a copied partition at its position at the source. */
     private Stream<Finding> gap(Application app, Copied input) {
         var partition = text(input.partition());
         long there = input.there().offset();
@@ -181,7 +181,10 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
                 : Stream.empty();
     }
 
-    /** The same for offsets that are left alone. One that is ahead while nothing runs here may be that of a trial. */
+    /**
+     * Like {@code gap}, for offsets that are not overwritten. An offset that is ahead of the source while the
+     * application does not run here may be from a trial run.
+     */
     private Stream<Finding> difference(Application app, Copied input, String reason) {
         var local = app.here().get(input.partition());
         long there = Math.min(input.there().offset(), input.end());
@@ -213,8 +216,11 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
                 : Stream.empty();
     }
 
-    /** Its offsets that do not follow, unless it has reached them here in another way. */
-    private static Stream<Finding> elsewhere(Application app) {
+    /**
+     * Findings for the application's offsets in partitions that are not being copied, unless it has reached those
+     * offsets here in another way.
+     */
+    private static Stream<Finding> uncopiedInputs(Application app) {
         return app.inputs().stream().flatMap(input -> {
             var partition = input.partition();
             var local = app.here().get(partition);
@@ -251,7 +257,10 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
         });
     }
 
-    /** Its offsets in mirrored topics that the source does not show. */
+    /**
+     * Findings for offsets in mirrored topics that the application has in this cluster, but that the source does not
+     * show.
+     */
     private Stream<Finding> onlyHere(Application app) {
         var shown = app.inputs().stream().map(Input::partition).collect(Collectors.toSet());
         return app.here().keySet().stream()

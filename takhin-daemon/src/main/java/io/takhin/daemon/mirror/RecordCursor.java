@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordCursor implements AutoCloseable {
 
-    /** Returns batches from the one with an offset on, of which the last may be incomplete. */
+    /** Returns batches, starting with the one that contains an offset. The last batch may be incomplete. */
     @FunctionalInterface
     interface Batches {
         ByteBuffer from(long offset) throws IOException;

@@ -30,7 +30,7 @@ final class SourceBrokers {
 
     private SourceBrokers() {}
 
-    /** Adds a note for each difference, or for why they are unknown. */
+    /** Adds a note for each difference, or a note on why the source can't be compared. */
     static void compare(SourceCluster source, MirrorPorts ports, Notes notes) {
         var here = new HashMap<>(ports.brokerConfigs());
         ports.rules().brokerNames().forEach((name, ofTopics) -> here.put(name, ports.config(Map.of(), ofTopics)));
@@ -120,7 +120,7 @@ final class SourceBrokers {
                         });
     }
 
-    /** Anything but a number from 0 on stands for no limit. */
+    /** Parses a limit. Anything but a non-negative number means no limit. */
     private static long limit(String value) {
         return value.matches("[0-9]{1,18}") ? Long.parseLong(value) : Long.MAX_VALUE;
     }

@@ -61,7 +61,7 @@ final class SourceCluster implements AutoCloseable {
     /** The addresses for metadata requests: the one that answered last comes first. */
     private List<HostPort> known = List.of();
 
-    /** The failures of the brokers that have timed out; null unless those are skipped. */
+    /** The failure of each broker that has timed out; null unless {@code skipSilentBrokers} was called. */
     private @Nullable Map<HostPort, IOException> silent;
 
     private @Nullable Long deadlineNanos;
@@ -182,7 +182,7 @@ final class SourceCluster implements AutoCloseable {
         return SourceLayout.of(call(broker, request, 12, MetadataResponseData.class));
     }
 
-    /** Some topics as each of these brokers has them. */
+    /** The layout of the given topics according to each of these brokers. */
     List<SourceLayout> layouts(List<HostPort> brokers, List<String> topics) throws IOException {
         var layouts = new ArrayList<SourceLayout>();
         for (var broker : brokers) {
@@ -215,7 +215,7 @@ final class SourceCluster implements AutoCloseable {
         }
     }
 
-    /** An offset of each partition of some topics. */
+    /** The offset {@code bound} of each partition of the given topics. */
     Map<TopicPartition, Long> offsets(Collection<SourceLayout.Topic> topics, Bound bound) throws IOException {
         var byBroker = new HashMap<HostPort, Map<TopicPartition, Integer>>();
         for (var topic : topics) {
@@ -232,7 +232,7 @@ final class SourceCluster implements AutoCloseable {
         return offsets;
     }
 
-    /** An offset of each of these partitions, which a broker must lead in the given epochs. */
+    /** The offset {@code bound} of each of these partitions, which the broker must lead in the given epochs. */
     Map<TopicPartition, Long> offsets(HostPort broker, Map<TopicPartition, Integer> epochs, Bound bound)
             throws IOException {
         var topics = new HashMap<String, ListOffsetsTopic>();
@@ -261,7 +261,10 @@ final class SourceCluster implements AutoCloseable {
         return offsets;
     }
 
-    /** The port is examined only for commands, which have a deadline: a running mirror retries all the time. */
+    /**
+     * Describes a failure. Only commands, which have a deadline, probe whether the port is a Kafka port: a running
+     * mirror retries all the time.
+     */
     private String problem(HostPort broker, Exception e) {
         if (e instanceof UnknownHostException) {
             return "unknown host";

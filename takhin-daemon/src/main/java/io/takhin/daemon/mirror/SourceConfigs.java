@@ -36,7 +36,7 @@ final class SourceConfigs {
     static Map<String, Map<String, String>> of(
             SourceCluster source, Collection<SourceLayout.Topic> topics, MirrorPorts ports, Notes notes)
             throws IOException {
-        // A leader of the topic is a broker that runs, and that knows the topic.
+        // Sends each request to a leader of the topic, because that broker is running and knows the topic.
         var byBroker = new HashMap<HostPort, List<DescribeConfigsResource>>();
         for (var topic : topics) {
             topic.leaders().values().stream()

@@ -24,7 +24,10 @@ final class SourceDeletions {
 
     private SourceDeletions() {}
 
-    /** Whether topics are missing, and the source shows none by whose id it has provably kept its data. */
+    /**
+     * Whether the source may have lost all its data: some topics are missing, and no remaining topic proves by its id
+     * that the data was kept.
+     */
     static boolean mayHaveLostAll(List<TopicState> copies, SourceLayout layout) {
         return !copies.stream().allMatch(layout::hasSourceOf)
                 && copies.stream().noneMatch(copy -> layout.hasSourceOf(copy) && SourceLayout.knowsSourceId(copy));

@@ -114,12 +114,15 @@ record SourceLayout(
         return topic;
     }
 
-    /** Whether a partition of the committed offsets is seen to have no leader. No broker lists its consumer groups. */
+    /**
+     * Whether a partition of the source's offsets topic has no leader. No broker lists the consumer groups of that
+     * partition then.
+     */
     boolean lacksCoordinator() {
         return errors.get(TopicNames.CONSUMER_OFFSETS) == Errors.COORDINATOR_NOT_AVAILABLE;
     }
 
-    /** Whether it has the topic that a mirrored one is the copy of. */
+    /** Whether the source has the topic of which {@code copy} is the copy. */
     boolean hasSourceOf(TopicState copy) {
         var topic = topics.get(copy.name());
         return topic != null && topic.isSourceOf(copy);

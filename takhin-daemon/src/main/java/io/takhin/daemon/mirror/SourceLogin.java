@@ -109,7 +109,7 @@ final class SourceLogin {
                 challenge = send(connection, client.evaluateChallenge(challenge), deadlineNanos);
                 if (ENDLESS.matcher(new String(challenge, StandardCharsets.UTF_8))
                         .find()) {
-                    throw new IOException("the login was given up: the source demands a million iterations or more");
+                    throw new IOException("the login was cancelled: the source demands a million iterations or more");
                 }
             }
             // Checks the broker's proof that it knows the password.

@@ -65,12 +65,12 @@ final class SourceOffsets {
                 .toList();
     }
 
-    /** For how long the offsets have not advanced because of the copies, in ms. Thread-safe. */
+    /** For how long lagging copies have kept the covered offsets from advancing, in ms. Thread-safe. */
     long heldMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - coveredNanos);
     }
 
-    /** Why the last offsets were not covered, or nothing. Thread-safe. */
+    /** Why the last offsets were not covered; empty if they were. Thread-safe. */
     String lag() {
         return lastLag;
     }
@@ -183,7 +183,9 @@ final class SourceOffsets {
         }
     }
 
-    /** Advances the covered offsets; returns why they are not the fetched ones, or nothing. */
+    /**
+     * Advances the covered offsets; returns why the fetched offsets are not covered, or an empty string if they are.
+     */
     private String cover(Mirror mirror, Map<String, Map<NamedPartition, Committed>> offsets) throws IOException {
 
         var source = lanes.getFirst();

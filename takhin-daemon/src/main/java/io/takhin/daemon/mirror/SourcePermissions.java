@@ -21,7 +21,10 @@ final class SourcePermissions {
 
     private SourcePermissions() {}
 
-    /** The names of those copies whose topics the layout of all topics lacks because they must not be described. */
+    /**
+     * The names of the copies whose source topics are missing from the full layout because the mirror's user may not
+     * describe them.
+     */
     static Set<String> hiddenTopics(SourceCluster source, SourceLayout layout, List<TopicState> copies)
             throws IOException {
         var missing = copies.stream()
@@ -37,7 +40,10 @@ final class SourcePermissions {
                 .collect(Collectors.toSet());
     }
 
-    /** Those consumer groups that must not be described. Any broker checks that, even if the group does not exist. */
+    /**
+     * The consumer groups in {@code groups} that the mirror's user may not describe. Any broker checks that permission,
+     * even if the group does not exist.
+     */
     static List<String> hiddenGroups(SourceCluster source, List<String> groups) throws IOException {
         var hidden = new ArrayList<String>();
         for (var batch : groups.stream()
@@ -54,7 +60,7 @@ final class SourcePermissions {
         return hidden;
     }
 
-    /** Whether it is known that not every consumer group may be described. */
+    /** Whether the mirror's user is known to lack the permission to describe some consumer groups. */
     static boolean hidesSomeGroups(SourceCluster source) {
         try {
             return !hiddenGroups(source, List.of("takhin-mirror")).isEmpty();

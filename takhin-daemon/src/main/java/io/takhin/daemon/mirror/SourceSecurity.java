@@ -46,13 +46,16 @@ final class SourceSecurity {
     private final MirrorPorts ports;
     private final String mirror;
 
-    /** The ACLs here for which this node has seen an original at the source, with that. */
+    /** Maps each ACL in this cluster to the source ACL that it represents, if this node has seen one. */
     private final Map<Acl, Acl> seen = new TreeMap<>();
 
-    /** The same for the limits of quotas. */
+    /** The quota limits in this cluster that this node has also seen at the source. */
     private final Set<QuotaLimit> seenLimits = new LinkedHashSet<>();
 
-    /** The name of a limit, with a quota without limits that says whom it is for. */
+    /**
+     * Identifies one limit of a quota. {@code whom} is a quota without limits that only names the user, client id or
+     * address.
+     */
     private record QuotaLimit(ClientQuota whom, String name) {
 
         static Stream<QuotaLimit> of(ClientQuota quota) {
@@ -116,14 +119,17 @@ final class SourceSecurity {
                     limits,
                     List.of()));
         }
-        // An export or a backup would turn it into the default.
+        // An export or a backup would turn a quota for the literal name * into the default quota.
         if (quotas.removeIf(quota -> Quota.OTHERS.equals(quota.user()) || Quota.OTHERS.equals(quota.clientId()))) {
             notes.add("a quota for the literal name * can't be taken over: here that stands for the default");
         }
         return quotas;
     }
 
-    /** Call it after the source has answered, so that it includes every promotion before that answer. */
+    /**
+     * The promoted topics. Callers must call this after the source has answered, so that the result includes every
+     * promotion before that answer.
+     */
     private List<String> promoted() throws IOException {
         return MirrorPorts.done(ports.backend().refresh(MirrorPorts.TIMEOUT))
                 .control()
@@ -173,7 +179,10 @@ final class SourceSecurity {
         }
     }
 
-    /** Before a promotion, it also names the denials that would stop producers of its topics here. */
+    /**
+     * Copies the source's ACLs. Before a promotion, also reports the denials that would stop producers of the
+     * {@code promoting} topics in this cluster.
+     */
     void copyAcls(SourceCluster source, Set<String> promoting, Notes notes) throws IOException {
         var acls = acls(source, source.answering(), notes);
         var rules = rules();
@@ -249,7 +258,7 @@ final class SourceSecurity {
 
     private void change(SecurityChange change, String what) throws IOException {
         try {
-            // A change that would be refused again and again stays out of the log.
+            // A dry run comes first, so that a change that is refused on every update stays out of the log.
             MirrorPorts.done(ports.backend().changeSecurity(change, new ChangeOptions(true, MirrorPorts.TIMEOUT)));
             MirrorPorts.done(ports.backend().changeSecurity(change, ChangeOptions.DEFAULT));
         } catch (IOException e) {

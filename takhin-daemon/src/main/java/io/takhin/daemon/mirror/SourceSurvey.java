@@ -68,7 +68,7 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
                 layout.clusterId(), topics, groups.size(), blocked(groups.values(), topics), seconds, notes.all());
     }
 
-    /** Throws if some may be missing. */
+    /** The source's consumer groups that match the settings. Throws if the list may be incomplete. */
     private Map<String, SourceConsumerGroups.SourceGroup> allGroups(SourceLayout layout, Notes notes)
             throws IOException {
         var failures = new ArrayList<String>();
@@ -112,8 +112,8 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
     }
 
     /**
-     * Fails if the settings add a topic that a consumer group reads at the source while it has members here. Those
-     * would begin at the end of the copy and commit that, before the mirror can give them their offsets.
+     * Fails if the settings add a topic that a consumer group reads at the source while it has members here. These
+     * members would begin at the end of the copy and commit that offset, before the mirror can give them their offsets.
      *
      * @param earlierTopics the expression until now, empty for a new mirror
      */
@@ -158,7 +158,8 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
         try {
             offsets = sum(source.offsets(List.of(topic), Bound.HIGH_WATERMARK))
                     - sum(source.offsets(List.of(topic), Bound.START));
-            // Offsets need only the permission to describe a topic. Beyond its end, a fetch transfers no records.
+            // Tests the permission to read, since listing offsets needs only the permission to describe. A fetch beyond
+            // the end transfers no records.
             var leader = topic.leader(0);
             var position = new SourceCluster.Position(topic, 0, leader.epoch(), Long.MAX_VALUE);
             for (var data :

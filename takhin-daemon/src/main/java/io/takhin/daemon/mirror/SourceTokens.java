@@ -29,7 +29,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Identity providers limit or bill their tokens, and a mirror opens many connections, several each second while its
  * logins fail. So logins within a few seconds share one request and its outcome. That is far below the lifetime of a
- * token, and a refused one is replaced as soon.
+ * token, and a refused token is replaced within the same few seconds.
  */
 public final class SourceTokens {
 
@@ -44,7 +44,7 @@ public final class SourceTokens {
     private final LongSupplier nanoTime;
     private final Map<MirrorSource.Sasl, Request> requests = new ConcurrentHashMap<>();
 
-    /** Creates it with a monotonic clock. */
+    /** Creates an instance with a monotonic clock. */
     public SourceTokens(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
@@ -122,7 +122,7 @@ public final class SourceTokens {
             }
             return Optional.empty();
         } catch (IOException e) {
-            // Its message would quote the response.
+            // The exception is dropped, because its message would quote the response.
             return Optional.empty();
         }
     }

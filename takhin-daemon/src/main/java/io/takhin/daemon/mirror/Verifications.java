@@ -34,7 +34,7 @@ final class Verifications {
 
     @Limit(
             of = "Partitions that mirror verify compares on a node at a time",
-            value = "the one that has been idle longest is given up")
+            value = "the one that has been idle longest is cancelled")
     private static final int RUNNING_MAX = 2;
 
     private static final int READ_BYTES = 1 << 20;
@@ -43,7 +43,7 @@ final class Verifications {
     private final MirrorPorts ports;
     private final Semaphore steps = new Semaphore(RUNNING_MAX);
 
-    /** Those between two requests, oldest first. Guarded by {@code this}. */
+    /** The comparisons that wait for their next request, oldest first. Guarded by {@code this}. */
     private final LinkedHashMap<String, Running> idle = new LinkedHashMap<>();
 
     Verifications(MirrorPorts ports) {
@@ -94,7 +94,7 @@ final class Verifications {
         var running = idle.get(cursor);
         if (running == null || !running.id.equals(id)) {
             throw TakhinException.of(
-                            ErrorCode.CONFLICT, "the comparison was given up for others, or began on another node")
+                            ErrorCode.CONFLICT, "the comparison was cancelled for others, or began on another node")
                     .withHint("run the command again");
         }
         idle.remove(cursor);

@@ -16,14 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class WrittenOffsets {
 
-    /** An offset is committed again after this part of its retention. */
+    /** How many times an unchanged offset is committed again within its retention time. */
     private static final int RENEWALS = 10;
 
     private record Written(long offset, long atMs, boolean committed) {}
 
     private final Map<PartitionId, Written> written = new ConcurrentHashMap<>();
 
-    /** Empty if this node has seen none, or does not know the outcome of its commit. */
+    /**
+     * The offset last committed or found equal; empty if this node has seen none, or does not know the outcome of its
+     * commit.
+     */
     OptionalLong offset(PartitionId partition) {
         var last = written.get(partition);
         return last == null ? OptionalLong.empty() : OptionalLong.of(last.offset);

@@ -29,7 +29,7 @@ public interface Backend extends RecordBatches, Partitions, Metadata, AutoClosea
     }
 
     /**
-     * Whether the cluster has had no change and no problem for some time. {@link #onCluster} reports the end of that.
+     * Whether the cluster has had no change and no problem for some time. {@link #onCluster} signals when that ends.
      * Does not block.
      */
     default boolean isAtRest() {

@@ -54,7 +54,7 @@ public interface ClusterAdmin {
     /** Drains or undrains a node. */
     NodeDrain.Reply drain(NodeDrain.Request request, Duration timeout);
 
-    /** Compares the replicas of every group. */
+    /** Compares the replicas of every Raft group. */
     ClusterVerify.Reply verify(Duration timeout);
 
     /** Raises the feature level; refused unless all nodes are reachable and support it. */
@@ -72,7 +72,7 @@ public interface ClusterAdmin {
     /** Salvages a partition that has no intact replica. A standalone node blocks for as long as its disk needs. */
     ClusterRecoverPartition.Reply salvage(ClusterRecoverPartition.Request request, Duration timeout);
 
-    /** Determines what the salvage of each of some partitions would lose. */
+    /** Determines, for each requested partition, what a salvage would lose. */
     default ClusterExaminePartitions.Reply examine(ClusterExaminePartitions.Request request, Duration timeout) {
         return ClusterExaminePartitions.Reply.of(request, each -> salvage(each, timeout));
     }

@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterClock extends Clock {
 
-    /** Far more than synchronized clocks differ by, or than a message between nodes is delayed. */
+    /**
+     * The tolerated clock skew, in ms. It is far more than the difference between synchronized clocks or the delay of a
+     * message between nodes.
+     */
     public static final long SKEW_MS_MAX = Duration.ofMinutes(1).toMillis();
 
-    /** That of the node in this process. */
+    /** The clock of the node in this process. */
     public static final ClusterClock SYSTEM = new ClusterClock(InstantSource.system());
 
     private final InstantSource local;
@@ -31,7 +34,7 @@ public final class ClusterClock extends Clock {
      * The time of a majority.
      *
      * @param timeMs in ms since the epoch; it advances with this node's monotonic clock
-     * @param mayBeEarlier whether it also replaces a later local time
+     * @param mayBeEarlier whether this time also replaces the local time when the local clock is ahead
      * @param size the least number of voters in such a majority
      */
     public record Majority(LongSupplier timeMs, boolean mayBeEarlier, int size) {}
@@ -57,13 +60,16 @@ public final class ClusterClock extends Clock {
         disputed = false;
     }
 
-    /** Notes that another voter's clock differs while no majority has agreed, until {@link #follow} is called. */
+    /**
+     * Marks the time as disputed until {@link #follow} is called: another voter's clock differs, and no majority has
+     * agreed on a time.
+     */
     public void dispute() {
         disputed = true;
         majority = null;
     }
 
-    /** Whether this node can't tell the time, see {@link #dispute}. */
+    /** Whether this node does not know the correct time, see {@link #dispute}. */
     public boolean isDisputed() {
         return disputed;
     }
@@ -74,7 +80,7 @@ public final class ClusterClock extends Clock {
         return known == null ? disputed : millis() - known.timeMs.getAsLong() > SKEW_MS_MAX;
     }
 
-    /** How long state is kept now: as usual, or for a thousand years while this clock {@link #mayBeAhead}. */
+    /** How long to keep state: the usual duration, or a thousand years while this clock {@link #mayBeAhead}. */
     public Duration retention(Duration usual) {
         return mayBeAhead() ? ChronoUnit.MILLENNIA.getDuration() : usual;
     }

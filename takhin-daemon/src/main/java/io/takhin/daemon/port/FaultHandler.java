@@ -34,7 +34,7 @@ public interface FaultHandler {
     }
 
     /**
-     * A recovery has given up damaged records of a partition on this node, which reports that until an operator
+     * A recovery has discarded damaged records of a partition on this node. The node reports the loss until an operator
      * acknowledges it.
      */
     default void recordsLost(String partition, LogLoss loss) {
@@ -42,7 +42,7 @@ public interface FaultHandler {
     }
 
     /**
-     * The start has found damage in the log or a snapshot of a Raft group. The node reports it until an operator
+     * Damage was found at startup in the log or a snapshot of a Raft group. The node reports it until an operator
      * acknowledges it.
      */
     default void raftFileDamaged(String group, String damage) {

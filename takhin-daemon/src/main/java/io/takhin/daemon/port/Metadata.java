@@ -75,7 +75,10 @@ public interface Metadata extends ClusterState {
         return delete(topic, null, options);
     }
 
-    /** The same, but a topic of that name with another id counts as unknown, unless {@code id} is null. */
+    /**
+     * Deletes a topic with its records and returns the deleted topic. Unless {@code id} is null, a topic with this name
+     * but another id counts as unknown.
+     */
     CompletableFuture<Outcome<TopicState>> delete(String topic, @Nullable TopicId id, ChangeOptions options);
 
     /**

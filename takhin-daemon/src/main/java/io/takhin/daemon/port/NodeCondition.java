@@ -34,7 +34,7 @@ public record NodeCondition(boolean serving, List<Health.Reason> problems) {
                 serving, Stream.concat(problems.stream(), more.stream()).toList());
     }
 
-    /** This condition at an age: if it is stale, it has a problem that says so. */
+    /** Returns this condition, with an added problem if it is stale at the given age. */
     public NodeCondition after(Duration age) {
         return age.compareTo(AGE_MAX) < 0
                 ? this
@@ -42,22 +42,22 @@ public record NodeCondition(boolean serving, List<Health.Reason> problems) {
                         + AGE_MAX.toSeconds() + "s; see its log")));
     }
 
-    /** Whether it can lead: it serves clients, and its disk works and has enough space. */
+    /** Whether the node can lead: it serves clients, and its disk works and has enough space. */
     public boolean canLead() {
-        return serving && kinds().noneMatch(Problem::givesUpLeadership);
+        return serving && kinds().noneMatch(Problem::refusesLeadership);
     }
 
-    /** Whether all its replicas are online. */
+    /** Whether all replicas on the node are online. */
     public boolean hasAllReplicas() {
         return !has(Problem.REPLICA_OFFLINE);
     }
 
-    /** Whether it has no problem because of which another node should lead. */
+    /** Whether the node has no problem that calls for transferring its leadership to another node. */
     public boolean isFitToLead() {
         return kinds().noneMatch(Problem::yieldsLeadership);
     }
 
-    /** Whether it has a problem of this kind. */
+    /** Whether the node has a problem of this kind. */
     public boolean has(Problem problem) {
         return problems.stream().anyMatch(reason -> reason.is(problem));
     }

@@ -20,8 +20,8 @@ public interface NodeReports {
     int acknowledge(boolean deleteUnreadable);
 
     /**
-     * Gives up the topic defaults of nodes that have left, so that those of the members can delete records; returns
-     * their number.
+     * Discards the disputed topic defaults of nodes that have left the cluster, so that the members' defaults can
+     * delete records. Returns the number of discarded values.
      */
     int acceptDefaults();
 

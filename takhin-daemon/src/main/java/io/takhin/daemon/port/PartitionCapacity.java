@@ -28,8 +28,8 @@ public record PartitionCapacity(int partitionsMax, String setting) {
     private static final int CONFIG_CHARS_EACH = 100;
 
     /**
-     * The configs with which an operator makes room. A full node accepts them, unless the value is longer than a
-     * number.
+     * The configs with which an operator frees space. A node without spare capacity still accepts them, unless the
+     * value is longer than a number.
      */
     private static final Set<String> RELIEVING = Set.of("retention.ms", "retention.bytes", TopicState.PROTECTION);
 
@@ -40,7 +40,10 @@ public record PartitionCapacity(int partitionsMax, String setting) {
         return (int) (TopicState.chars(configs) / CONFIG_CHARS_EACH);
     }
 
-    /** The same for what a change adds to the configs of a topic, rounded up, because small changes add up. */
+    /**
+     * The number of partitions that need as much memory as a change adds to the configs of a topic. It is rounded up,
+     * because small changes add up.
+     */
     public static int partitionsForChange(Map<String, String> before, Map<String, String> set) {
         var added = new HashMap<>(set);
         added.entrySet().removeIf(config -> {
@@ -88,8 +91,8 @@ public record PartitionCapacity(int partitionsMax, String setting) {
     }
 
     /**
-     * Whether a new topic is created even if a node has no capacity left: that of a coordinator with a usual number of
-     * partitions, without which no consumer group or transaction works.
+     * Whether a new topic is created even if a node has no capacity left. That applies to a coordinator's internal
+     * topic with a usual number of partitions, because consumer groups or transactions can't work without it.
      */
     public static boolean isReserved(String topic, int partitions) {
         return TopicNames.isInternal(topic) && partitions <= 200;

@@ -3,8 +3,9 @@ package io.takhin.daemon.port;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The pace of background tasks that look at every partition. Each looks at no more than a thousand in a second on
- * average, so what an idle node costs stops growing with its partitions, and the results get older instead.
+ * Limits the rate of background tasks that scan every partition. Each task visits at most a thousand partitions per
+ * second on average. So the cost of an idle node stops growing with its number of partitions, and the results get older
+ * instead.
  */
 public final class PartitionScans {
 
@@ -13,12 +14,12 @@ public final class PartitionScans {
 
     private PartitionScans() {}
 
-    /** Whether these are so few partitions that work for each of them needs no care. */
+    /** Whether there are so few partitions that work on all of them need not be throttled or deferred. */
     public static boolean areFew(long partitions) {
         return partitions <= FEW;
     }
 
-    /** Whether a scan of this many partitions may be repeated, a time after the last one. */
+    /** Whether a scan of this many partitions may be repeated {@code elapsedNanos} after the previous scan. */
     public static boolean mayRepeat(long partitions, long elapsedNanos) {
         return areFew(partitions) || elapsedNanos >= TimeUnit.MILLISECONDS.toNanos(partitions);
     }

@@ -33,9 +33,13 @@ public interface Partitions extends ClusterState {
     /** Looks up an offset: the first, the last, or by time. */
     CompletableFuture<Outcome<OffsetAt>> offsetAt(PartitionId partition, OffsetQuery query);
 
-    /** The end of an epoch up to the present one; that of the log if no record has this epoch or a later one. */
+    /**
+     * The end offset of a leader epoch, which must not be later than the current epoch. Returns the end of the log if
+     * no record has this epoch or a later one.
+     */
     default CompletableFuture<Outcome<OffsetAt>> endOfEpoch(PartitionId id, int leaderEpoch) {
-        // The end is read first, so that no record is appended between a search without result and the end.
+        // The end of the log is read first. Otherwise it could include records that were appended after the search
+        // found nothing.
         return offsetAt(id, new OffsetQuery.Latest(Isolation.READ_UNCOMMITTED))
                 .thenCompose(latest -> latest instanceof Outcome.Done<OffsetAt>(var end)
                         ? offsetAt(id, new OffsetQuery.EndOfEpoch(leaderEpoch))
@@ -73,7 +77,8 @@ public interface Partitions extends ClusterState {
      * for deleted ones. Does not block.
      */
     default Outcome<PartitionStatus> checkStart(PartitionId partition, PartitionStatus status) {
-        // A trim reaches the replicated state before the log, and the status was read before this.
+        // A trim changes the replicated state before the log, and the status was read before this lookup, so a
+        // concurrent trim can't cause a rejection.
         long start = replicatedState(partition).map(PartitionState::startOffset).orElse(status.startOffset());
         return status.startOffset() <= start
                 ? Outcome.done(status)
@@ -104,8 +109,8 @@ public interface Partitions extends ClusterState {
     }
 
     /**
-     * The size of the partitions without a replica on this node, in bytes, by the name of their topic. Completes within
-     * a second, without those whose leaders have not answered.
+     * The size of the partitions without a replica on this node, in bytes, by topic name. Completes within a second,
+     * omitting partitions whose leaders have not answered.
      */
     default CompletableFuture<Map<String, Long>> sizesElsewhere() {
         return CompletableFuture.completedFuture(Map.of());
@@ -127,8 +132,9 @@ public interface Partitions extends ClusterState {
     }
 
     /**
-     * Returns a test for the topics whose partitions now have just the leader and replicas of their data groups: none
-     * is offline or being opened. Among those, one partition stands for all of its data group. Does not block.
+     * Returns a test for the topics whose partitions all have exactly the leader and replicas of their data groups,
+     * because none is offline or being opened. For such topics, one partition represents all partitions of its data
+     * group. Does not block.
      */
     default Predicate<TopicState> regularTopics() {
         return _ -> false;
@@ -141,8 +147,8 @@ public interface Partitions extends ClusterState {
 
     /**
      * Calls {@code signal} after the high watermark or start offset of a partition has changed, after this node has
-     * lost its leadership, and after it was deleted. Calls may be merged. They run on a thread of the backend and must
-     * not block.
+     * lost its leadership, and after the partition was deleted. Calls may be merged. They run on a thread of the
+     * backend and must not block.
      */
     Subscription onAppend(PartitionId partition, Runnable signal);
 

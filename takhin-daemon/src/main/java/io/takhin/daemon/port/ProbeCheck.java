@@ -14,16 +14,16 @@ import java.util.function.Supplier;
  * One check of the client probe, in which a node does what its clients do and observes the result.
  *
  * @param name its name in the metrics, such as {@code write}
- * @param problem what the health reports when it fails
+ * @param problem the health problem that is reported when the check fails
  * @param blocked how it is reported if it does not return
  */
 public record ProbeCheck(String name, Problem problem, Action action, Blocked blocked) {
 
     /**
-     * A check that runs for too long is reported as failed, although it has not returned. It must be blocked where no
-     * timeout applies, such as in a system call.
+     * A check that runs for too long is reported as failed, although it has not returned. It is then blocked somewhere
+     * where no timeout applies, such as in a system call.
      *
-     * @param problem what the health reports
+     * @param problem the health problem that is reported
      */
     public record Blocked(Duration after, Problem problem) {}
 

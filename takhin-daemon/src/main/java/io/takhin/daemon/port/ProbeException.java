@@ -19,7 +19,7 @@ public final class ProbeException extends Exception {
         return new ProbeException(message, true, null);
     }
 
-    /** A failure that clients overcome by retrying, unless it persists. Only then is it reported. */
+    /** A failure that clients can overcome by retrying. It is reported only if it persists. */
     public static ProbeException suspected(String message) {
         return new ProbeException(message, false, null);
     }

@@ -27,16 +27,20 @@ public interface Subscription extends AutoCloseable {
         return await(events, result, deadlineNanos, NodeTime.SYSTEM);
     }
 
-    /** The same with a deadline in terms of another clock. */
+    /**
+     * Waits for a result that depends on events, like the other overload, but with a deadline in terms of the given
+     * clock.
+     */
     static <T> Optional<T> await(
             Function<Runnable, Subscription> events, Supplier<Optional<T>> result, long deadlineNanos, NodeTime time) {
         var changed = new AtomicReference<>(new CompletableFuture<Boolean>());
         try (var _ = events.apply(() -> Objects.requireNonNull(changed.get()).complete(true))) {
             var found = result.get();
-            // An evaluation may take longer than the time between two events.
+            // The deadline is checked explicitly: if evaluations take longer than the time between two events, the wait
+            // never times out.
             while (found.isEmpty() && deadlineNanos - time.nanoTime() > 0) {
                 time.get(Objects.requireNonNull(changed.get()), Duration.ofNanos(deadlineNanos - time.nanoTime()));
-                // An event that still completes the old future precedes the evaluation below.
+                // No event is lost here: an event that still completes the old future precedes the evaluation below.
                 changed.set(new CompletableFuture<>());
                 found = result.get();
             }

@@ -192,7 +192,7 @@ public final class NodeCertificates implements NodeTls {
     }
 
     private boolean isDue(X509Certificate certificate, Instant now) {
-        // If the clock was ahead when it was issued, it is not valid yet.
+        // A certificate that was issued while the clock was ahead is not valid yet.
         return now.isBefore(certificate.getNotBefore().toInstant())
                 || now.isAfter(certificate.getNotAfter().toInstant().minus(validity.dividedBy(3)));
     }
@@ -217,7 +217,7 @@ public final class NodeCertificates implements NodeTls {
         }
     }
 
-    /** The period of validity of the certificate, if it does not include a time. */
+    /** The certificate's period of validity if {@code time} is outside it; otherwise empty. */
     public Optional<String> validityExcluding(Instant time) {
         return Optional.ofNullable(current).flatMap(known -> {
             var certificate = known.identity.chain().getFirst();

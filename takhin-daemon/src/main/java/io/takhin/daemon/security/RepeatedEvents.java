@@ -31,7 +31,7 @@ final class RepeatedEvents {
     private final Map<Event, Integer> resources = new HashMap<>();
 
     /**
-     * Creates it.
+     * Creates a limiter.
      *
      * @param afterAPeriod runs each task a period later
      * @param log writes an event with its number

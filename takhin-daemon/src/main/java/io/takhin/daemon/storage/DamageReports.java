@@ -8,7 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes damage to whoever repairs it, and remembers the logs that only an operator can. Thread-safe. */
+/**
+ * Passes damage reports to the repair handler, and remembers the logs that only an operator can repair. Thread-safe.
+ */
 final class DamageReports {
 
     private static final Logger LOG = LoggerFactory.getLogger(DamageReports.class);
@@ -31,7 +33,7 @@ final class DamageReports {
         }
     }
 
-    /** A live view of the partitions whose last damage nobody repairs. Some may be intact again. */
+    /** A live view of the partitions whose last reported damage is not being repaired. Some may be intact again. */
     Set<PartitionId> unrepaired() {
         return unrepaired;
     }

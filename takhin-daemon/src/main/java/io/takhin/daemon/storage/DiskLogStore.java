@@ -100,7 +100,10 @@ public final class DiskLogStore implements ReplicaStore {
         this(options, rules, PartitionTable.onHeap(), InstantSource.system());
     }
 
-    /** Creates a store that keeps the summaries of its resting logs in a table, and closes that with itself. */
+    /**
+     * Creates a store that keeps the summaries of its resting (closed) logs in {@code table}. Closing the store closes
+     * the table.
+     */
     public DiskLogStore(
             StorageOptions options, KafkaTopicConfigRules rules, PartitionTable table, InstantSource clock) {
         this(
@@ -115,7 +118,7 @@ public final class DiskLogStore implements ReplicaStore {
                         new ThreadPoolExecutor.DiscardPolicy()));
     }
 
-    /** The function {@code openMax} gives the number of logs that may be open from the number of all. */
+    /** The function {@code openMax} maps the total number of logs to the maximum number of open logs. */
     DiskLogStore(
             StorageOptions options,
             KafkaTopicConfigRules rules,
@@ -154,7 +157,7 @@ public final class DiskLogStore implements ReplicaStore {
         return !directories.topics().isEmpty();
     }
 
-    /** Says so if the directory was empty at the start although partitions have records. */
+    /** Describes the problem if the directory was empty at start-up although partitions have records. */
     public Optional<String> lostDirectory() {
         return wasEmpty
                 ? Optional.of(parts.options().directory()
@@ -180,7 +183,7 @@ public final class DiskLogStore implements ReplicaStore {
                 throw new IOException("can't open a log: " + failure, failure);
             }
         }
-        // On a full disk this fails, and the records can still be read.
+        // On a full disk the checkpoint fails, but the records can still be read.
         maintenance.checkpoint();
         if (PartitionScans.areFew(logs.size()) || !parts.table().wasIntact()) {
             sync.syncEnds(logs.size(), logs.values().stream().map(slot -> parts.files(slot.topic(), slot.id())));
@@ -236,8 +239,9 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     /**
-     * Compares the logs with their files. Among many, those with a summary of the expected offsets may be left to their
-     * first use or the background inspection, since what the summary answers is true whatever the files contain.
+     * Compares the logs with their files. If there are many logs, those whose summary has the expected offsets may be
+     * deferred to their first use or the background inspection, because a summary's answers are correct whatever the
+     * files contain.
      */
     private Map<PartitionId, Exception> checkAll(LogSlot.End end, boolean mayDefer, Progress progress)
             throws IOException {
@@ -401,8 +405,8 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     /**
-     * Closes a log, and returns its files if it was open. Their removal needs no sync: what a power loss brings back
-     * belongs to no log, or is discarded when it is added again.
+     * Closes a log, and returns its files if it was open. Their removal needs no sync: files that a power loss brings
+     * back belong to no log, or are discarded when the log is added again.
      */
     private Optional<LogFiles> forget(PartitionId id) {
         var wasOpen = Optional.ofNullable(logs.remove(id)).flatMap(LogSlot::remove);
@@ -461,8 +465,8 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public void giveUp(PartitionId partition, LostOffsets lost) throws IOException {
-        new LogRepairs(find(partition).orElseThrow(ClosedChannelException::new)).giveUp(lost);
+    public void discard(PartitionId partition, LostOffsets lost) throws IOException {
+        new LogRepairs(find(partition).orElseThrow(ClosedChannelException::new)).discard(lost);
     }
 
     @Override
@@ -523,7 +527,7 @@ public final class DiskLogStore implements ReplicaStore {
         return texts;
     }
 
-    /** For each log that is not compacted, or not completely, the reason. */
+    /** Why each log is not compacted, or only in part. */
     public Map<PartitionId, String> compactionProblems() {
         return compactor.problems();
     }

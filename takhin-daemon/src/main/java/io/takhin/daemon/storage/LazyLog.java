@@ -32,8 +32,8 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The log of a partition as the rest of the node sees it. While the log rests, it answers from its summary if it can,
- * and opens it otherwise. Thread-safe as {@link ReplicaLog} describes.
+ * The log of a partition as the rest of the node sees it. While the log rests (is closed), this class answers from the
+ * log's summary if it can, and opens the log otherwise. Thread-safe as {@link ReplicaLog} describes.
  */
 record LazyLog(LogSlot slot) implements ReplicaLog {
 
@@ -52,7 +52,7 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
         }
     }
 
-    /** Answers from whichever is there, without keeping the log open; empty if it can't be opened. */
+    /** Answers from the open log or its summary, without keeping the log open; empty if the log can't be opened. */
     private <T> Optional<T> peek(Function<LogView, T> ofLog, Function<LogSummary, T> ofSummary) {
         var known =
                 slot.ifOpen().map(Log::view).map(ofLog).or(() -> slot.summary().map(ofSummary));
@@ -61,7 +61,7 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
                     ? known
                     : Optional.of(ofLog.apply(slot.visit(Log::view)));
         } catch (IOException e) {
-            // It was deleted, or its damage has been reported.
+            // The log was deleted, or its damage has been reported.
             return Optional.empty();
         }
     }
@@ -121,7 +121,7 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
                 return view.manifest().retentionPoint(config, nowMs, view.highWatermark());
             }
         } catch (IOException e) {
-            // It was deleted, or its damage has been reported.
+            // The log was deleted, or its damage has been reported.
         }
         return startOffset();
     }

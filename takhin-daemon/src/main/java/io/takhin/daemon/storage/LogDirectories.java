@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /** The operations of {@link DiskLogStore} that search its directory, whichever logs are open. */
 record LogDirectories(StoreParts store) {
 
-    /** The directories of topics, without the trash and whatever else a volume has. */
+    /** The directories of topics, without the trash and unrelated entries of the volume. */
     List<Path> topics() throws IOException {
         return list(store.options().directory()).stream()
                 .filter(entry ->

@@ -26,7 +26,10 @@ final class LogMaintenance {
     /** The number of logs that {@link #inspectSome} looks at. */
     private static final int INSPECTED = 1000;
 
-    /** The heap of a transactional producer. If they outgrow the share of transactions, all idle ones are forgotten. */
+    /**
+     * Heap used per transactional producer. If the producers exceed the memory share for transaction state, all idle
+     * producers are forgotten.
+     */
     private static final int PRODUCER_BYTES = 500;
 
     private final StoreParts store;
@@ -68,8 +71,8 @@ final class LogMaintenance {
     }
 
     /**
-     * Limits what a crash makes a standalone node read again, or a replica copy again. The snapshots of data groups
-     * commit the rest.
+     * Commits logs, to limit how much a standalone node must read again after a crash, or a replica copy again. The
+     * snapshots of data groups commit the remaining logs.
      */
     void checkpoint() {
         boolean all = store.keepsTails().getAsBoolean();
@@ -100,8 +103,8 @@ final class LogMaintenance {
     }
 
     /**
-     * Makes the synced offsets of a standalone node cover the records and markers that a compaction relies on, and
-     * returns the failure.
+     * On a standalone node, advances the synced offsets over the records and markers that a compaction relies on.
+     * Returns the failure, if any.
      */
     private Optional<Exception> recordEnd(Log log) {
         return store.keepsTails().getAsBoolean()

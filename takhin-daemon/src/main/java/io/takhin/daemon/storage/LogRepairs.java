@@ -24,7 +24,8 @@ record LogRepairs(LogSlot slot) {
     OptionalInt repair(OffsetRange offsets, ReplicaStore.Batches source) throws IOException {
         return slot.rebuild((files, manifest) -> {
             if (!Files.exists(files.directory())) {
-                // Nothing is left that the caller would have to keep until it has read the source.
+                // The directory is gone, so there are no records that the caller would have to keep until it has read
+                // the source.
                 return OptionalInt.of(0);
             }
             return manifest.isEmpty() || manifest.get().hasGaps() || slot.config().compact
@@ -42,7 +43,7 @@ record LogRepairs(LogSlot slot) {
         return salvage(target(offsets, LostOffsets.NONE, dryRun), others, accepts);
     }
 
-    void giveUp(LostOffsets lost) throws IOException {
+    void discard(LostOffsets lost) throws IOException {
         var damage = new LazyLog(slot).findDamage();
         if (damage.isPresent()) {
             throw new DamagedLogException(damage.get());
@@ -62,10 +63,10 @@ record LogRepairs(LogSlot slot) {
         return loss;
     }
 
-    private RebuildTarget target(OffsetRange offsets, LostOffsets givenUp, boolean dryRun) {
+    private RebuildTarget target(OffsetRange offsets, LostOffsets discarded, boolean dryRun) {
         return new RebuildTarget(
                 offsets,
-                givenUp,
+                discarded,
                 slot.config().segmentSize(),
                 slot.store().time().milliseconds(),
                 dryRun,

@@ -43,16 +43,16 @@ final class LogSlot implements OpenLogs.Owner {
     /** The configs while the log is open. */
     private volatile @Nullable LogConfig config;
 
-    /** The offsets while it is not open. They are set before {@link #open} is cleared. */
+    /** The log's offsets while it is not open. They are set before {@link #open} is cleared. */
     private volatile OffsetRange offsets;
 
-    /** Why it is broken. */
+    /** Why the log is broken. */
     private volatile @Nullable String problem;
 
     private volatile long usedNanos;
     private volatile boolean removed;
 
-    /** Whether a repair has the files, so that the log must not open. */
+    /** Whether a repair is using the files, so that the log must not be opened. */
     private boolean rebuilding;
 
     private int operations;
@@ -127,7 +127,7 @@ final class LogSlot implements OpenLogs.Owner {
         return removed;
     }
 
-    /** Whether it is closed, and no damage is known. */
+    /** Whether the log is closed and has no known damage. */
     boolean rests() {
         return open == null && problem == null;
     }
@@ -138,7 +138,7 @@ final class LogSlot implements OpenLogs.Owner {
         return log == null ? Optional.ofNullable(problem) : log.files().damage();
     }
 
-    /** The summary of a resting log. One with other offsets is outdated. */
+    /** The summary of a resting log. A stored summary with unexpected offsets is outdated and ignored. */
     Optional<LogSummary> summary() {
         if (!rests()) {
             return Optional.empty();
@@ -160,7 +160,7 @@ final class LogSlot implements OpenLogs.Owner {
         return visit(operation);
     }
 
-    /** Like {@link #use}, but does not delay its rest. */
+    /** Like {@link #use}, but does not count as a use, so an idle log still closes on time. */
     <T> T visit(Operation<T> operation) throws IOException {
         if (open == null) {
             store.open().makeRoom();
@@ -198,13 +198,13 @@ final class LogSlot implements OpenLogs.Owner {
         return rests() && offsets.endOffset() == 0 && !removed;
     }
 
-    /** How the end of the log that is found may differ from the expected one. */
+    /** How the end offset found on disk may differ from the expected end offset. */
     enum End {
-        /** It may not. A replica drops later records, since it gets them from its Raft log again. */
+        /** The end offsets must match. A replica drops later records, since it gets them from its Raft log again. */
         EXACT,
         /** The log may be longer. */
         AT_LEAST,
-        /** The caller aligns the log. */
+        /** Any end offset is accepted; the caller aligns the log. */
         ANY
     }
 
@@ -237,7 +237,8 @@ final class LogSlot implements OpenLogs.Owner {
     }
 
     /**
-     * Extends the offsets of a broken log by what was acknowledged after its last flush, so that a salvage keeps it.
+     * Extends the offsets of a broken log over the records acknowledged after its last flush, so that a salvage keeps
+     * them.
      */
     private void includeUnflushed() {
         try {
@@ -268,8 +269,8 @@ final class LogSlot implements OpenLogs.Owner {
     }
 
     /**
-     * Compares a log that is not open with its manifest and the sizes of its files, and renews its summary. Opens it if
-     * they differ, which reports any damage, or if it may need compaction.
+     * Compares a log that is not open with its manifest and the sizes of its files, and renews its summary. Opens the
+     * log if they differ, which reports any damage, or if the log may need compaction.
      */
     void check(End end) throws IOException {
         if (!settle(end)) {
@@ -319,7 +320,7 @@ final class LogSlot implements OpenLogs.Owner {
         try {
             if (log.isCommitted()
                     && damage().isEmpty()
-                    // Opening it again would discard the files that a salvage of the missing records needs.
+                    // A log that lacks records stays open if reopening it would discard files that a salvage needs.
                     && (log.manifest().endOffset() >= offsets.endOffset()
                             || LogOpener.settled(log.files()).isPresent())
                     && log.view().highWatermark() == log.manifest().endOffset()) {
@@ -384,7 +385,7 @@ final class LogSlot implements OpenLogs.Owner {
             return operation.on(files, manifest(files, last));
         } catch (IOException | RuntimeException e) {
             synchronized (this) {
-                // A replica stays offline until it is opened again.
+                // After a failed rebuild, a replica stays offline until it is reopened.
                 rebuilding = !store.keepsTails().getAsBoolean();
             }
             throw e;

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs that are open, and when they close: after {@link #IDLE}, or earlier if too many are open. Then the least
- * recently used ones close, and whoever wants to open a further one waits for that. Thread-safe.
+ * Tracks the open logs, and closes each after it was idle for {@link #IDLE}, or earlier if too many are open. In that
+ * case the least recently used logs close, and a thread that opens another log waits until they have. Thread-safe.
  */
 final class OpenLogs {
 
@@ -28,7 +28,7 @@ final class OpenLogs {
 
     static final Duration IDLE = Duration.ofMinutes(2);
 
-    /** When too many logs are open, one in this many closes. They share their syncs. */
+    /** When too many logs are open, one log in this many is closed. Logs that close together share their syncs. */
     private static final int CLOSED_SHARE = 8;
 
     private final Map<Log, Owner> open = new ConcurrentHashMap<>();
@@ -37,7 +37,7 @@ final class OpenLogs {
     private final IntSupplier openMax;
     private final Time time;
 
-    /** Held while logs are chosen and closed. Must not be acquired with the monitor of an owner. */
+    /** Held while logs are chosen and closed. Must not be acquired while holding the monitor of an {@code Owner}. */
     private final ReentrantLock closing = new ReentrantLock();
 
     /** The user of an open log. */
@@ -45,7 +45,7 @@ final class OpenLogs {
         /** When the log was last needed, on the monotonic clock. */
         long usedNanos();
 
-        /** Closes the log if it is committed and intact, and has not been used after a time. */
+        /** Closes the log if it is committed and intact, and has not been used after {@code usedUntilNanos}. */
         void rest(long usedUntilNanos);
     }
 
@@ -90,7 +90,7 @@ final class OpenLogs {
         return failures;
     }
 
-    /** Closes the logs that were used least recently, if no further one may be open. */
+    /** Closes the least recently used logs if the maximum number of open logs is reached. */
     void makeRoom() {
         int max = openMax.getAsInt();
         if (open.size() >= max) {
@@ -100,7 +100,7 @@ final class OpenLogs {
                     var oldest = uses().sorted(Comparator.comparingLong(Use::nanos))
                             .limit(surplus + 1L + max / CLOSED_SHARE)
                             .toList();
-                    // Otherwise the search for open transactions would open them again.
+                    // Forget idle producers, or the search for open transactions would open these logs again.
                     oldest.forEach(use -> use.log.forgetProducers(Long.MAX_VALUE));
                     rest(oldest, time.nanoseconds());
                 }

@@ -34,12 +34,12 @@ final class Scrubber {
     private final Deque<LogSlot> remaining = new ArrayDeque<>();
     private long nextPassNanos;
 
-    /** The progress in the first remaining log, and its end when that began. */
+    /** The next offset to verify in the first remaining log, and that log's end offset when its verification began. */
     private long offset;
 
     private long endOffset = -1;
 
-    /** What the present run may still read. */
+    /** The number of bytes that the current run may still read. */
     private long leftBytes;
 
     Scrubber(Collection<LogSlot> logs, Time time) {
@@ -48,7 +48,7 @@ final class Scrubber {
         this.nextPassNanos = time.nanoseconds();
     }
 
-    /** Continues for about this many bytes. */
+    /** Continues the verification for about this many bytes. */
     void run(long bytes) {
         if (remaining.isEmpty() && time.nanoseconds() - nextPassNanos >= 0) {
             logs.stream().filter(log -> log.offsets().endOffset() > 0).forEach(remaining::add);
@@ -92,7 +92,7 @@ final class Scrubber {
                 }
             });
         } catch (SegmentException e) {
-            // It has been reported.
+            // The damage has been reported; skip the segment.
             return segmentAt(log.manifest()).map(Segment::endOffset).orElse(endOffset);
         }
     }

@@ -34,7 +34,7 @@ record StoreParts(
         BooleanSupplier keepsTails,
         Time time) {
 
-    /** The directory that contains those of a topic's partitions. */
+    /** The directory that contains the directories of a topic's partitions. */
     Path directory(TopicState topic) {
         return options.directory().resolve(topic.id().toString());
     }

@@ -46,17 +46,18 @@ final class SyncedOffsets {
     private final Map<PartitionId, Entry> entries = new ConcurrentHashMap<>();
 
     /**
-     * The logs that the next {@link #sync} looks at. It reads them itself, so that no older state follows a newer one.
+     * The logs that the next {@link #sync} records. It reads their state itself, so that an older state is never
+     * written after a newer one.
      */
     private final Map<PartitionId, Supplier<Manifest>> pending = new ConcurrentHashMap<>();
 
     /** The size of the file; -1 if it has to be replaced. Guarded by {@code this}. */
     private long bytes = -1;
 
-    /** Whether the file lacks some entries. Changed only with the monitor. */
+    /** Whether the file lacks some entries. Changed only while holding the monitor. */
     private volatile boolean needsRewrite;
 
-    /** What is synced of a log. */
+    /** The synced offsets of a log, and its checksum. */
     record Entry(OffsetRange offsets, int checksum) {
 
         static final Entry NONE = new Entry(OffsetRange.EMPTY, 0);
@@ -96,7 +97,7 @@ final class SyncedOffsets {
         return entries.getOrDefault(id, Entry.NONE);
     }
 
-    /** Whether the file demands all records of a log before an offset. */
+    /** Whether the file records that a log is synced at least up to {@code endOffset}. */
     boolean reaches(PartitionId id, long endOffset) {
         return get(id).offsets().endOffset() >= endOffset && !needsRewrite;
     }
@@ -122,7 +123,10 @@ final class SyncedOffsets {
         entries.remove(id);
     }
 
-    /** Runs a change that shortens a log, while the file demands only the records before an offset. */
+    /**
+     * Runs a change that shortens a log. First lowers the recorded end offset to {@code endOffset}, so that the shorter
+     * log does not count as damaged after a crash.
+     */
     void shorten(Log log, long endOffset, LockUtils.ThrowingRunnable<IOException> change) throws IOException {
         if (file == null) {
             change.run();
@@ -146,7 +150,7 @@ final class SyncedOffsets {
         }
     }
 
-    /** Makes all that was noted durable, also by other threads, which so share one sync. */
+    /** Makes all noted states durable, including those noted by other threads, so that the threads share one sync. */
     synchronized void sync() throws IOException {
         var changes = new HashMap<PartitionId, Entry>();
         for (var id : List.copyOf(pending.keySet())) {

@@ -45,7 +45,7 @@ class ClusterReportsTest {
         backend.quorumLost = true;
 
         // When
-        var explained = reports.explained(AdminError.of(ErrorCode.NO_LEADER, "no leader"));
+        var explained = reports.withQuorumHint(AdminError.of(ErrorCode.NO_LEADER, "no leader"));
 
         // Then
         assertTrue(notReady().message().contains(NEXT_STEP), notReady().message());
@@ -61,13 +61,15 @@ class ClusterReportsTest {
         var specific = AdminError.of(ErrorCode.DEADLINE, "still moving").withHint("run it again");
 
         // Then
-        assertEquals(lost, reports.explained(notReady).hint());
+        assertEquals(lost, reports.withQuorumHint(notReady).hint());
         assertEquals(
-                lost, reports.explained(Call.unknown("timed out", Applied.NO)).hint());
+                lost,
+                reports.withQuorumHint(Call.unknown("timed out", Applied.NO)).hint());
         assertEquals(
                 "check whether the change was made, then retry; " + lost,
-                reports.explained(Call.unknown("timed out", Applied.UNKNOWN)).hint());
-        assertEquals(specific, reports.explained(specific));
+                reports.withQuorumHint(Call.unknown("timed out", Applied.UNKNOWN))
+                        .hint());
+        assertEquals(specific, reports.withQuorumHint(specific));
     }
 
     @Test
@@ -88,7 +90,7 @@ class ClusterReportsTest {
 
         // Then
         assertEquals("opening logs: 3 of 10", notReady().message());
-        assertNull(reports.explained(AdminError.of(ErrorCode.NO_LEADER, "no leader"))
+        assertNull(reports.withQuorumHint(AdminError.of(ErrorCode.NO_LEADER, "no leader"))
                 .hint());
     }
 

@@ -53,7 +53,7 @@ record AdvisedSteps(EmbeddedCluster cluster) {
         return plan;
     }
 
-    /** Resets a stopped node that a recovery has given up, and adds it again. */
+    /** Resets a stopped node that a recovery has excluded, and adds it again. */
     void replace(int id, int member) throws IOException {
         DirectoryReset.reset(cluster.data(id), true, false);
         add(id, member);

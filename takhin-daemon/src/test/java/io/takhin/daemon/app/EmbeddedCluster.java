@@ -26,7 +26,7 @@ import io.takhin.daemon.app.certificate.ClusterKey;
 import io.takhin.daemon.app.logging.DaemonLog;
 import io.takhin.daemon.app.logging.JsonLineEncoder;
 import io.takhin.daemon.app.logging.RecentLog;
-import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.junit.process.LocalNodes;

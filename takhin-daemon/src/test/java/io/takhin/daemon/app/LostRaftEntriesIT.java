@@ -271,7 +271,7 @@ class LostRaftEntriesIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theRecordsOfGivenUpEntriesStayInTheTrash(boolean inSnapshot) throws Exception {
+    void theRecordsOfDiscardedEntriesStayInTheTrash(boolean inSnapshot) throws Exception {
         // Given
         form(1);
         if (inSnapshot) {

@@ -18,7 +18,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.app.recovery.DirectoryReset;
 import io.takhin.daemon.cluster.Recoveries;
-import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.PendingRecovery;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import java.io.IOException;

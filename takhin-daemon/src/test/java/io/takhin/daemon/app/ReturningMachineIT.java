@@ -14,7 +14,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.file.Marker;
 import io.takhin.daemon.app.recovery.DirectoryReset;
-import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;

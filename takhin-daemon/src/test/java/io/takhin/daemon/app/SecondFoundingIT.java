@@ -16,7 +16,7 @@ import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.app.directory.DirectoryInit;
 import io.takhin.daemon.app.recovery.DirectoryReset;
-import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.FoundingPermit;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import java.io.IOException;

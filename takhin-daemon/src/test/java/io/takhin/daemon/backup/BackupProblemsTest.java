@@ -26,7 +26,7 @@ class BackupProblemsTest {
             problems.storing.fails(new IOException("denied"), System.nanoTime() - lasted.toNanos());
             assertEquals(due, problems.failure(problems.tolerance()).isPresent());
 
-            problems.storing.works();
+            problems.storing.recordSuccess();
             assertEquals(Optional.empty(), problems.failure(Duration.ZERO));
         }
     }

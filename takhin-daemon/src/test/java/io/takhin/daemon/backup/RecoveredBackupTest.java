@@ -152,7 +152,7 @@ class RecoveredBackupTest {
     }
 
     private BackupFind.Reply search(BackupFind.Request request) throws IOException {
-        return new GivenUpSearch("url", reader(), cluster, cluster.saved(cluster.image), cluster.writers())
+        return new DiscardedRecordsSearch("url", reader(), cluster, cluster.saved(cluster.image), cluster.writers())
                 .run(request);
     }
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.json.RecordJson;
+import io.takhin.daemon.cluster.admission.KnownIncarnations;
 import io.takhin.daemon.cluster.apply.PeerAdmission;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
-import io.takhin.daemon.cluster.membership.KnownIncarnations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.raft.peer.PeerIdentity;
 import io.takhin.raft.peer.PeerMessage;

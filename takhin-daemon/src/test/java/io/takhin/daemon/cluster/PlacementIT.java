@@ -22,7 +22,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.DataGroup;
-import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupStage;

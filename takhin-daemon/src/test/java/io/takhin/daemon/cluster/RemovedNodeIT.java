@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.member.NodeAdd;
 import io.takhin.common.admin.member.NodeRemove;
+import io.takhin.daemon.cluster.admission.JoinListener;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
-import io.takhin.daemon.cluster.membership.JoinListener;
-import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.RecordedFaults;

@@ -211,13 +211,14 @@ class ProbeChecksIT {
         var open = commitAndLoseTheLog();
         var partition = openTransaction(0, open.producerId(), open.epoch());
         var backend = node.backend();
-        var inDoubt = new ProducerState(
+        var suspectLogs = new ProducerState(
                 open.epoch(), List.of(), 0, open.lastTimestampMs(), ProducerState.Transaction.IN_DOUBT);
         var recovered = (Partitions) Proxy.newProxyInstance(
                 Partitions.class.getClassLoader(),
                 new Class<?>[] {Partitions.class},
-                (_, method, arguments) ->
-                        method.getName().equals("producer") ? Optional.of(inDoubt) : method.invoke(backend, arguments));
+                (_, method, arguments) -> method.getName().equals("producer")
+                        ? Optional.of(suspectLogs)
+                        : method.invoke(backend, arguments));
         var both = node.coordinators();
         try (var settler =
                 new TransactionSettler(recovered, backend, both.transactions().topic())) {

@@ -392,7 +392,7 @@ class ShareGroupsIT {
     }
 
     @Test
-    void copiesRecordsThatAreGivenUpToTheDeadLetterTopic() throws Exception {
+    void copiesArchivedRecordsToTheDeadLetterTopic() throws Exception {
         // Given
         createTopic("dlq.copies", Map.of("errors.deadletterqueue.group.enable", "true"));
         configure(Map.of(

@@ -51,7 +51,8 @@ abstract class MetadataStoreContractTest {
                 1,
                 new TreeMap<>(Map.of("k", "€".repeat(16_000))),
                 id,
-                new ReplicaAssignment(Collections.nCopies(ReplicaAssignment.NAMES_MAX, List.of(Integer.MAX_VALUE))));
+                new ReplicaAssignment(
+                        Collections.nCopies(ReplicaAssignment.ASSIGNED_NODES_MAX, List.of(Integer.MAX_VALUE))));
     }
 
     static List<MetadataEvent> someEvents() {

@@ -29,7 +29,7 @@ class ProblemsReferenceTest {
 
         - *delays restarts*: `takhin wait in-sync` and `takhin wait caught-up` wait for its end. They ignore the others, for several of which a restart is the remedy.
         - *yields leadership*: the node transfers its leadership to one that does not have the problem.
-        - *gives up leadership*: the node transfers its leadership to any node that can lead, and takes none.
+        - *refuses leadership*: the node transfers its leadership to any node that can lead, and takes none.
 
         A user who may not describe all topics sees the code and the next step of each problem, but no message that may name a hidden topic.
         """;
@@ -72,7 +72,7 @@ class ProblemsReferenceTest {
     }
 
     private static String effects(Problem problem) {
-        var leadership = problem.givesUpLeadership() ? ", gives up leadership" : ", yields leadership";
+        var leadership = problem.refusesLeadership() ? ", refuses leadership" : ", yields leadership";
         return problem.severity()
                 + (problem.delaysRestarts() ? ", delays restarts" : "")
                 + (problem.yieldsLeadership() ? leadership : "");

@@ -45,7 +45,7 @@ record SalvageOracle(ReplicaLog log, ModelLog model, List<LogLoss> losses) {
         return found;
     }
 
-    /** With intact segments, no record from an offset on may be given up. */
+    /** With intact segments, no record from an offset on may be discarded. */
     void checkNoRecordLost(long offset) {
         for (var item : model.items(Math.min(offset, log.endOffset()), log.endOffset())) {
             assertFalse(
@@ -54,7 +54,7 @@ record SalvageOracle(ReplicaLog log, ModelLog model, List<LogLoss> losses) {
         }
     }
 
-    /** An intact replica that gives up the same offsets must have the same records with the same outcomes. */
+    /** An intact replica that discards the same offsets must have the same records with the same outcomes. */
     void checkOtherReplica(TopicState topic, ModelLog salvaged) throws IOException {
         long start = log.startOffset();
         long end = log.endOffset();
@@ -67,7 +67,7 @@ record SalvageOracle(ReplicaLog log, ModelLog model, List<LogLoss> losses) {
         other.skipTo(end);
         other.trimTo(start);
         if (other.has(lost)) {
-            node.store().giveUp(log.id(), lost);
+            node.store().discard(log.id(), lost);
         }
         assertFalse(other.has(lost) || log.has(lost), "a replica still has lost offsets");
         var found = read(other);

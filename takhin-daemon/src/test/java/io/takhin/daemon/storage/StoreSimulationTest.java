@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Every answer equals that of a model. A request fails only if the disk is full or the log has reported damage.
  *   <li>Crashes, a full disk, and faults in indexes, the partition table or other logs are never reported as damage.
  *   <li>A repair restores the model. A salvage loses what its dry run has named, changes the outcome of no other
- *       record, and leaves the same as an intact replica that gives up those offsets.
+ *       record, and leaves the same as an intact replica that discards those offsets.
  *   <li>A log with batches of replicas that compact independently has the true outcome of each transaction, and the
  *       true value of each key unless a salvage has said otherwise.
  * </ul>

@@ -39,12 +39,12 @@ class TrashTest {
     }
 
     @Test
-    void keepsAMovedLogOverARestartWhileItIsInDoubt() throws IOException {
+    void keepsAMovedLogOverARestartWhileItMayBeTheLastCopy() throws IOException {
         trash.takeLog(PARTITION, log, 0);
         start();
 
         trash.deleteDue();
-        assertEquals(1, entriesAfter(Duration.ofDays(2), Need.IN_DOUBT));
+        assertEquals(1, entriesAfter(Duration.ofDays(2), Need.MAY_BE_LAST_COPY));
         assertEquals(Set.of(PARTITION), trash.copies().keySet());
         assertEquals(0, entriesAfter(Duration.ZERO, Need.SPARE));
     }
@@ -72,7 +72,7 @@ class TrashTest {
         Files.delete(logs.resolve(".trash"));
         Files.createFile(logs.resolve(".trash"));
 
-        trash.follow(RemovalRule.always(Need.IN_DOUBT));
+        trash.follow(RemovalRule.always(Need.MAY_BE_LAST_COPY));
         assertThrows(IOException.class, () -> trash.takeLog(PARTITION, log, 0));
         assertTrue(Files.exists(log));
 

@@ -27,7 +27,7 @@ public final class ChildProcesses {
 
     /** Sends a signal, such as TERM; returns false if the process had ended. */
     public static boolean signal(Process process, String name) throws IOException, InterruptedException {
-        // The shell's own kill, because small images don't have the program.
+        // Uses the shell's built-in kill, because small container images have no kill executable.
         var kill = new ProcessBuilder("/bin/sh", "-c", "kill -s \"$0\" \"$1\"", name, String.valueOf(process.pid()));
         return process.isAlive() && kill.start().waitFor() == 0;
     }

@@ -22,7 +22,7 @@ public final class FreePorts {
     private static final int FIRST = 10_000;
     private static final int COUNT = 20_000;
 
-    /** Browsers refuse to connect to it, and so to a web UI there (the Fetch Standard's bad ports). */
+    /** Browsers refuse to connect to this port, so a web UI can't use it (the Fetch Standard's bad ports). */
     private static final int BLOCKED_BY_BROWSERS = 10_080;
 
     private static final Path COUNTER =

@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The end of a daemon's log, for the message of a test that failed: elsewhere the message is all that is left. */
+/**
+ * The end of a daemon's log, for the message of a failed test. On another machine, that message is all that is left of
+ * the run.
+ */
 public final class LogTail {
 
     private static final int LINES = 40;

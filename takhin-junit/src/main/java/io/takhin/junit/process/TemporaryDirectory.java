@@ -11,17 +11,17 @@ public final class TemporaryDirectory implements AutoCloseable {
     private final Reaper reaper = Reaper.get();
     private final Path path = Files.createTempDirectory("takhin-").toAbsolutePath();
 
-    /** Creates it in {@code java.io.tmpdir}, accessible only to this user. */
+    /** Creates the directory in {@code java.io.tmpdir}, accessible only to this user. */
     public TemporaryDirectory() throws IOException {
         reaper.add(path);
     }
 
-    /** Its absolute path. */
+    /** The absolute path of the directory. */
     public Path path() {
         return path;
     }
 
-    /** Deletes it. The processes that write to it must have ended. */
+    /** Deletes the directory. The processes that write to it must have ended. */
     @Override
     public void close() throws IOException {
         try (var files = Files.walk(path)) {

@@ -30,7 +30,7 @@ public final class AppliedState {
     /** Decides whether a leader's snapshot may replace the state. */
     @FunctionalInterface
     public interface SnapshotCheck {
-        /** Throws unless it may. */
+        /** Throws if the snapshot must not replace the state. */
         void accept(Snapshot snapshot) throws IOException;
     }
 
@@ -126,7 +126,7 @@ public final class AppliedState {
 
     /**
      * Prepares for the entries after the newest snapshot, which Ratis passes next. If the machine is ahead of that
-     * snapshot, it skips those that it has.
+     * snapshot, the entries that it already has are skipped.
      */
     public void restart() {
         lockState();
@@ -173,7 +173,7 @@ public final class AppliedState {
         }
     }
 
-    /** The reply to the last part is that of the machine; the others get an empty one. */
+    /** Adds a part of an entry. The last part gets the machine's reply; the other parts get an empty reply. */
     private byte[] applyPart(LogPosition at, ByteBuffer part) {
         return parts.add(at, part).map(entry -> applyWhole(at, entry)).orElseGet(() -> new byte[0]);
     }
@@ -202,15 +202,16 @@ public final class AppliedState {
     }
 
     /**
-     * Applies the entries of the log up to an index that are not known to be committed, and makes the state final.
-     * Another Raft group continues from it, so entries and snapshots of a leader that returns are ignored.
+     * Applies the log's entries up to {@code lastIndex}, although they are not known to be committed, and makes the
+     * state final. Another Raft group continues from this state, so entries and snapshots from a returning leader are
+     * ignored.
      */
     void applyAhead(RaftGroupMachine.History log, long lastIndex) throws IOException {
         exclusively(() -> {
             if (sealed) {
                 return;
             }
-            // No leader completes an installation any more, and no snapshot could be taken of its state.
+            // No leader will complete a pending installation, and no snapshot could be taken of a half-installed state.
             abandonInstall();
             for (long index = last.index() + 1; index <= lastIndex; index++) {
                 var entry = log.entry(index);

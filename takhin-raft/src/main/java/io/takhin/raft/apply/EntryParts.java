@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles an entry that is too large for the Raft log from its parts, which are entries themselves. Other entries may
- * lie between them, so that a large one delays neither those nor heartbeats. Big-endian:
+ * lie between them, so that a large entry delays neither other entries nor heartbeats. Big-endian:
  *
  * <pre>u8 0x7F | i32 size of the whole entry | i32 position of this part in it | bytes</pre>
  *
@@ -27,7 +27,7 @@ public final class EntryParts implements AutoCloseable {
     /** Maximum size of a whole entry, in bytes. */
     public static final int ENTRY_BYTES_MAX = 256 << 20;
 
-    /** The first byte of a part, which no entry of a machine has. */
+    /** The first byte of a part. No entry of a state machine starts with it. */
     private static final byte KIND = 0x7F;
 
     private static final int HEADER_BYTES = 1 + 4 + 4;

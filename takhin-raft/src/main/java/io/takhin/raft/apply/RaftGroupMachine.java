@@ -69,7 +69,7 @@ public interface RaftGroupMachine {
         long applied();
 
         /**
-         * An entry that was passed to the machine; empty if the entry at this index was not.
+         * The entry at an index; empty if that entry was not passed to the machine.
          *
          * @throws IOException if the Raft log no longer has it
          */

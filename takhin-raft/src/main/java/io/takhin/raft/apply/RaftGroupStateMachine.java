@@ -280,7 +280,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
     }
 
     /**
-     * Returns the index up to which Ratis may purge its log. It is that of the newest snapshot, or of an older one
+     * Returns the index up to which Ratis may purge its log: the index of the newest snapshot, or of an older snapshot
      * while a follower is installing it, because the follower will need the entries after it.
      */
     @Override
@@ -321,8 +321,8 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
     private Optional<LogPosition> copy(RaftMember leader, LogPosition firstInLog) {
         var source = events.source(id, leader);
         if (firstInLog.index() <= 0 && !hasSnapshot(source)) {
-            // The leader's log is complete. Records that a data group has taken over from another are not in it, but
-            // in a snapshot, so the log is enough if the leader has none that is newer than this replica.
+            // The leader's log is complete. Records that a data group has taken over from another are only in a
+            // snapshot, so the log suffices if the leader has no snapshot newer than this replica's state.
             return Optional.empty();
         }
         try {

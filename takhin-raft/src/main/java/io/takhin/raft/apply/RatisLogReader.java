@@ -38,7 +38,7 @@ record RatisLogReader(RaftServer server, RaftGroupId group) implements RaftLogRe
         var division = server.getDivision(group);
         long term = division.getInfo().getCurrentTerm();
         if (snapshot.at().term() > term) {
-            // The next start would take the stored vote for an outdated file.
+            // With such a snapshot, the next start would take the file with the stored term and vote for outdated.
             throw new IOException("the snapshot is of a later term than this replica knows");
         }
         var guard = LogGuard.of(division);

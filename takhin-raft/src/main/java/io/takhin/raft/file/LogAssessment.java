@@ -1,9 +1,9 @@
 package io.takhin.raft.file;
 
 import io.takhin.raft.LogPosition;
-import io.takhin.raft.loss.LogDoubt;
 import io.takhin.raft.loss.LogMark;
 import io.takhin.raft.loss.RaftMeta;
+import io.takhin.raft.loss.SuspectedLoss;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,17 +66,18 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
     }
 
     /**
-     * The last entry that it certainly had. No crash destroys the mark, so without it an unclear end counts as a loss.
+     * The last entry that the replica certainly had. No crash destroys the mark, so if the mark is missing, an unclear
+     * end of the log counts as a loss.
      */
     LogPosition reached() {
-        var shown = shown();
+        var shown = lastEvidencedEntry();
         return mark.equals(LogMark.NONE) && !isBounded()
                 ? shown.max(new LogPosition(end().term(), end().index() + 1))
                 : shown;
     }
 
-    /** The last entry that any file shows. */
-    private LogPosition shown() {
+    /** The last entry of which any file has evidence. */
+    private LogPosition lastEvidencedEntry() {
         var reached = end().max(mark.synced());
         for (var segment : segments) {
             reached = segment.isEmpty() ? reached : reached.max(segment.last());
@@ -88,7 +89,7 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
         return reached;
     }
 
-    /** Whether it has acknowledged nothing beyond {@link #reached}. */
+    /** Whether the replica has certainly acknowledged nothing beyond {@link #reached}. */
     boolean isBounded() {
         if (isMarkExact()) {
             // A mark before the snapshot may come from an older copy of the whole log.
@@ -96,10 +97,10 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
         }
         return !segments.isEmpty()
                 && segments.getLast().end() == End.MARKED
-                && segments.getLast().last().equals(shown());
+                && segments.getLast().last().equals(lastEvidencedEntry());
     }
 
-    /** Whether the mark is exact and no file shows that it is an older version. */
+    /** Whether the mark is exact, and no segment shows that the mark's file is outdated. */
     private boolean isMarkExact() {
         long index = mark.synced().index();
         return mark.isExact()
@@ -133,13 +134,17 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
                 .orElse("entry " + next + " is in no snapshot and in no file in " + current));
     }
 
-    /** The doubt of a replica, including a stored one; empty if it has all that it has acknowledged. */
-    Optional<LogDoubt> doubt(RaftMeta meta, Path current) {
+    /**
+     * Why the replica's log is suspect, including a stored {@code SuspectedLoss}; empty if the replica has all entries
+     * that it has acknowledged.
+     */
+    Optional<SuspectedLoss> suspectedLoss(RaftMeta meta, Path current) {
         long term = meta.term();
         var atMost = term == 0 ? end() : isBounded() ? reached() : new LogPosition(term, Long.MAX_VALUE);
         var cause = damage(current).orElse("the last write in " + current + " is incomplete or damaged");
-        return Stream.concat(Stream.ofNullable(meta.doubt()), Stream.of(new LogDoubt(reached(), atMost, cause)))
-                .filter(doubt -> doubt.atMost().isAheadOf(end()))
-                .reduce(LogDoubt::and);
+        return Stream.concat(
+                        Stream.ofNullable(meta.suspectedLoss()), Stream.of(new SuspectedLoss(reached(), atMost, cause)))
+                .filter(suspectedLoss -> suspectedLoss.atMost().isAheadOf(end()))
+                .reduce(SuspectedLoss::and);
     }
 }

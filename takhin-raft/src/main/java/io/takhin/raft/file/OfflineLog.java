@@ -5,9 +5,9 @@ import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.RaftMembers;
 import io.takhin.raft.RatisForms;
-import io.takhin.raft.loss.LogDoubt;
 import io.takhin.raft.loss.LogMark;
 import io.takhin.raft.loss.RaftMeta;
+import io.takhin.raft.loss.SuspectedLoss;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OfflineLog {
 
-    /** Lost members may have held elections that this log has not seen. It must be ahead of theirs from now on. */
+    /**
+     * Lost members may have held elections that this log has not seen. Skipping this many terms puts this log ahead of
+     * their logs.
+     */
     private static final int TERMS_SKIPPED = 10_000;
 
     private final Path current;
@@ -75,8 +78,8 @@ public final class OfflineLog {
     }
 
     /**
-     * Lets a log follow a leader that lacks entries which this replica knew to be committed, and has lost as well. A
-     * doubt remains until it has caught up. On disk on return.
+     * Lets a replica follow a leader that lacks entries which the replica knew to be committed and has also lost. A
+     * suspect log stays suspect until it has caught up. Durable on return.
      */
     public static void forgetCommitted(Path directory, int logId) throws IOException {
         var current = directory.resolve("current");
@@ -104,9 +107,9 @@ public final class OfflineLog {
         return files.end();
     }
 
-    /** Empty if the node has acknowledged nothing beyond {@link #end}. */
-    public Optional<LogDoubt> doubt() {
-        return files.doubt(meta, current);
+    /** Why the log is suspect; empty if the node has acknowledged nothing beyond {@link #end}. */
+    public Optional<SuspectedLoss> suspectedLoss() {
+        return files.suspectedLoss(meta, current);
     }
 
     /** Passes the contents of the entries from the snapshot to {@link #end} to a reader, in order, committed or not. */
@@ -144,8 +147,8 @@ public final class OfflineLog {
     }
 
     /**
-     * Appends a configuration in a much later term, followed by entries with these contents. On disk on return. The new
-     * term has no vote, and a doubt ends.
+     * Appends a configuration in a much later term, followed by entries with these commands. Durable on return. The new
+     * term has no vote, and the log stops being suspect.
      */
     public void force(RaftMembers members, List<ByteBuffer> commands) throws IOException {
         var end = end();
@@ -180,7 +183,9 @@ public final class OfflineLog {
         RaftFiles.writeOpenSegment(current, meta.logId(), entries);
         RaftFiles.writeState(
                 current,
-                meta.withDoubt(null).withSnapshot(files.snapshot().index()).withConfiguration(entries.getFirst()),
+                meta.withSuspectedLoss(null)
+                        .withSnapshot(files.snapshot().index())
+                        .withConfiguration(entries.getFirst()),
                 new LogPosition(newTerm, entries.getLast().getIndex()));
     }
 }

@@ -59,10 +59,9 @@ public final class RaftFiles {
     }
 
     /**
-     * Passes the contents of a log's entries from an index to a listener, in order; without those that are for Raft
-     * itself.
+     * Passes the contents of a log's entries from an index to a listener, in order, skipping Raft's own entries.
      *
-     * @throws IOException if one is damaged
+     * @throws IOException if an entry is damaged
      */
     public static void read(Path current, long from, Consumer<byte[]> listener) throws IOException {
         for (var segment : segments(current)) {
@@ -84,7 +83,7 @@ public final class RaftFiles {
     }
 
     /**
-     * Writes the term and the configuration of a log that ends at {@code last} and is not in doubt. There is no vote.
+     * Writes the term and the configuration of a log that ends at {@code last} and is not suspect. No vote is stored.
      */
     static void writeState(Path current, RaftMeta meta, LogPosition last) throws IOException {
         meta.withVote(last.term(), "").write(current);

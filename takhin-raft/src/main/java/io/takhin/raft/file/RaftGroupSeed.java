@@ -26,7 +26,7 @@ import org.apache.ratis.util.FileUtils;
  */
 public final class RaftGroupSeed {
 
-    /** The term of that entry. Not 0: Ratis treats term 0 at index 0 as no entry. */
+    /** The term of the initial entry. Not 0: Ratis treats term 0 at index 0 as no entry. */
     public static final long TERM = 1;
 
     private static final String CURRENT = "current";

@@ -3,8 +3,8 @@ package io.takhin.raft.file;
 import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.raft.LogPosition;
-import io.takhin.raft.loss.LogDoubt;
 import io.takhin.raft.loss.RaftMeta;
+import io.takhin.raft.loss.SuspectedLoss;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -15,9 +15,9 @@ import org.apache.ratis.server.raftlog.segmented.SegmentScan;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares the files of a replica for its start. It records a {@link LogDoubt} if acknowledged entries may be missing,
- * and then reduces the log to the entries that continue the snapshot; a leader sends the others again. Files that it
- * replaces stay in {@code damaged} until the next, unrelated damage. After a crash it can be repeated.
+ * Prepares the files of a replica for its start. It records a {@link SuspectedLoss} if acknowledged entries may be
+ * missing, and then reduces the log to the entries that continue the snapshot; a leader sends the others again. Files
+ * that it replaces stay in {@code damaged} until the next, unrelated damage. After a crash it can be repeated.
  */
 public final class RaftLogRecovery {
 
@@ -44,7 +44,7 @@ public final class RaftLogRecovery {
             throw new DamagedFileException(file.path(), "is older than the node's entries, so a vote may be lost");
         }
         if (log.lacksSnapshot() && alone) {
-            // A start would truncate the only partition logs to the state before the gap.
+            // A start would truncate the partition logs, which have no other copy, to the state before the gap.
             throw new DamagedFileException(
                     snapshots,
                     "has no snapshot with entry " + (log.segments().getFirst().first() - 1) + ", and " + current
@@ -58,23 +58,23 @@ public final class RaftLogRecovery {
         var damage = snapshot.index() < meta.snapshotIndex()
                 ? Optional.of("the snapshot of entry " + meta.snapshotIndex() + " in " + snapshots + " is lost")
                 : log.damage(current);
-        if (damage.isPresent() && meta.doubt() == null) {
+        if (damage.isPresent() && meta.suspectedLoss() == null) {
             DurableFiles.deleteTree(current.resolveSibling(KEPT));
         }
         if (snapshot.index() < meta.snapshotIndex()) {
             DurableFiles.createDirectories(current.resolveSibling(KEPT));
         }
-        var doubt = log.doubt(meta, current);
-        if (doubt.isPresent()) {
-            file.write(meta.withDoubt(doubt.get()));
+        var suspectedLoss = log.suspectedLoss(meta, current);
+        if (suspectedLoss.isPresent()) {
+            file.write(meta.withSuspectedLoss(suspectedLoss.get()));
         }
         reduce(log, current, false);
         return damage;
     }
 
     /**
-     * Whether a replica is the only voter of its Raft group, and is in doubt after damage or has found damage since a
-     * time.
+     * Whether a replica is the only voter of its Raft group, and either its log is suspect after damage or it has found
+     * damage after {@code since}.
      */
     public static boolean isDamagedAlone(Path current, Instant since) throws IOException {
         var kept = current.resolveSibling(KEPT);
@@ -85,11 +85,11 @@ public final class RaftLogRecovery {
         return meta.configurationEntry()
                         .filter(entry -> entry.getConfigurationEntry().getPeersCount() == 1)
                         .isPresent()
-                && (meta.doubt() != null
+                && (meta.suspectedLoss() != null
                         || Files.getLastModifiedTime(kept).toInstant().isAfter(since));
     }
 
-    /** Leaves only the usable entries; with {@code close}, in closed files. */
+    /** Reduces the log to its usable entries. With {@code close}, the open segment is closed too. */
     static void reduce(LogAssessment log, Path current, boolean close) throws IOException {
         var kept = current.resolveSibling(KEPT);
         var usable = log.usable();

@@ -1,4 +1,4 @@
-/** The files of a Raft log, for nodes that do not run. */
+/** Reads and writes the files of a Raft log while the node is not running. */
 @NullMarked
 package io.takhin.raft.file;
 

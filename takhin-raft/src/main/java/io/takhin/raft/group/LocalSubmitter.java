@@ -115,8 +115,9 @@ public final class LocalSubmitter {
     }
 
     /**
-     * Answers the entries that are older than the timeout; to be called every few seconds. A timer for each would wake
-     * up a thread. They count towards the limits until they are applied or the leadership ends.
+     * Completes the entries that are older than the timeout with an unknown outcome. Must be called every few seconds;
+     * a timer per entry would wake up a thread. Expired entries count towards the limits until they are applied or the
+     * leadership ends.
      */
     public void failExpired() {
         long now = System.nanoTime();

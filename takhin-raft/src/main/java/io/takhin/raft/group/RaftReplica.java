@@ -54,13 +54,15 @@ public interface RaftReplica {
     /** Applies the entries. */
     RaftGroupStateMachine states();
 
-    /** Whether its log has lost entries; empty until the log is open. */
+    /** Tracks whether the replica's log has lost entries; empty until the log is open. */
     Optional<LogIntegrity> integrity();
 
     /** Keeps this replica working. */
     ReplicaMaintenance maintenance();
 
-    /** Whether its log has been read: it can take part, or waits for its leader to add it. */
+    /**
+     * Whether the replica's log has been read, so that the replica can take part, or waits for its leader to add it.
+     */
     boolean isOpen();
 
     /**
@@ -73,7 +75,7 @@ public interface RaftReplica {
     /** Whether the replica has ended by itself or was closed. It accepts no entries. */
     boolean isStopped();
 
-    /** Whether this node is a member according to its own log. One that is being added copies the records first. */
+    /** Whether this node is a member according to its own log. A node that is being added copies the records first. */
     boolean isMember();
 
     /**
@@ -127,7 +129,7 @@ public interface RaftReplica {
         while (true) {
             long index = membershipIndex();
             var all = Stream.concat(voters().stream(), learners().stream()).toList();
-            // A member whose role has changed in between is in neither list, or in both.
+            // Retry after a concurrent change: a member whose role changed could be in neither list, or in both.
             if (index == membershipIndex()) {
                 return all;
             }
@@ -146,19 +148,19 @@ public interface RaftReplica {
         return voters();
     }
 
-    /** The non-voting members according to that entry. */
+    /** The learners according to the last configuration entry in this node's log. */
     List<RaftMember> learners();
 
     /**
-     * The ids of those learners that the entry marks as standbys. The mark means nothing to Raft; it tells members
-     * whose vote was taken by the cluster from those that an operator has added without one.
+     * The ids of the learners that the last configuration entry marks as standbys. The mark means nothing to Raft; it
+     * distinguishes voters that the cluster has demoted from members that an operator has added as learners.
      */
     Set<Integer> standbys();
 
-    /** The log index of that entry. */
+    /** The log index of the last configuration entry. */
     long membershipIndex();
 
-    /** Whether that entry is committed and all entries before it are applied on this node. */
+    /** Whether the last configuration entry is committed and all entries before it are applied on this node. */
     boolean isMembershipApplied();
 
     /** The role of this node: {@code leader}, {@code follower}, {@code candidate} or {@code learner}. */

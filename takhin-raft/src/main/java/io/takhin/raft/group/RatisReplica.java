@@ -45,7 +45,7 @@ final class RatisReplica implements RaftReplica {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisReplica.class);
 
-    /** A longer election has no majority, and clients should try other nodes. */
+    /** An election that takes longer than this lacks a majority, and clients should try other nodes. */
     private static final long ELECTION_MS_MAX = 1000;
 
     /** After this time without a leader, the candidate that a node has voted for is not expected to win. */
@@ -93,7 +93,10 @@ final class RatisReplica implements RaftReplica {
         return isOpen() ? Optional.of(LogGuard.of(division())) : Optional.empty();
     }
 
-    /** The newest configuration. While a leader repairs the log, Ratis passes through all earlier ones. */
+    /**
+     * The newest configuration. While a leader repairs the log, Ratis's own configuration passes through all earlier
+     * ones.
+     */
     private RaftConfiguration configuration() {
         var division = division();
         var lost = isOpen() ? LogGuard.of(division).lostConfiguration() : Optional.<RaftConfiguration>empty();
@@ -285,7 +288,8 @@ final class RatisReplica implements RaftReplica {
     @Override
     public List<Follower> followers() {
         var info = division().getInfo();
-        // Both lists have the order of the leader's appenders; different lengths show a change in between.
+        // Both lists are in the order of the leader's appenders. Different lengths mean that the appenders changed
+        // between the two calls.
         var matches = info.getFollowerMatchIndices();
         var followers = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
         var former = Configurations.formerFollowers(division());

@@ -7,8 +7,8 @@ import java.util.Optional;
 /** Whether a running replica has all entries that it has acknowledged, and agrees with its leader. Thread-safe. */
 public interface LogIntegrity {
 
-    /** Empty if the replica has all committed entries that it has acknowledged. */
-    Optional<LogDoubt> doubt();
+    /** Why the log is suspect; empty if the replica has all committed entries that it has acknowledged. */
+    Optional<SuspectedLoss> suspectedLoss();
 
     /** What other replicas need for {@link VotingRule#review}. */
     LogReport report();
@@ -16,7 +16,10 @@ public interface LogIntegrity {
     /** Applies the verdict {@link VotingRule.Complete}; durable on return. */
     void bound(LogPosition complete) throws IOException;
 
-    /** Records what is committed, and ends a doubt once the log has caught up. To be called periodically; blocks. */
+    /**
+     * Records what is committed, and clears the suspect state once the log has caught up. Must be called periodically;
+     * blocks.
+     */
     void update() throws IOException;
 
     /**

@@ -18,17 +18,18 @@ import java.util.zip.CRC32C;
  * u32 "TKE1" | i64 boot | i64 term, index of synced | i64 term, index of committed | i64 led term | u32 CRC-32C ^ log id
  * </pre>
  *
- * @param boot the run of the operating system whose page cache has the newest version, or {@link #CLOSED}
+ * @param boot the id of the operating system boot whose page cache has the newest version of the mark, or
+ *     {@link #CLOSED}
  * @param synced the last synced entry
  * @param committed an entry that is committed
  * @param ledTerm a term in which the replica was the leader, or 0
  */
 public record LogMark(long boot, LogPosition synced, LogPosition committed, long ledTerm) {
 
-    /** The boot of a mark that was synced after the last write to the log. */
+    /** The {@code boot} value of a mark that was synced after the last write to the log. */
     public static final long CLOSED = 1;
 
-    /** The boot on a system that does not identify it. */
+    /** The {@code boot} value on a system that provides no boot id. */
     public static final long UNKNOWN_BOOT = 0;
 
     /** Stands for a missing or damaged file. */
@@ -94,9 +95,9 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
         return (int) crc.getValue() ^ logId;
     }
 
-    /** The variant bits of a UUID keep it apart from the constants. */
+    /** Reads the boot id. The variant bits of the UUID keep it distinct from the constants above. */
     private static long readBoot() {
-        // As on other systems than Linux; the daemon's OperatingSystem has the same switch.
+        // Behaves as on systems other than Linux; the daemon's OperatingSystem has the same switch.
         if (Boolean.getBoolean("takhin.portable")) {
             return UNKNOWN_BOOT;
         }

@@ -45,7 +45,7 @@ public final class LogMarkFile {
         write(mark.at(mark.boot(), last), true);
     }
 
-    /** Records what the replica has learned, if it is new. Does not sync. */
+    /** Records the committed entry and the last term as leader, if they are new. Does not sync. */
     public synchronized void learned(LogPosition committed, long ledTerm) throws IOException {
         var next = new LogMark(
                 mark.boot(), mark.synced(), mark.committed().max(committed), Math.max(mark.ledTerm(), ledTerm));

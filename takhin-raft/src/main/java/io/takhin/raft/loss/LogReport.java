@@ -10,7 +10,7 @@ import java.util.List;
  * @param last its last entry, or that of its snapshot
  * @param reached the position that its log certainly had; beyond {@code last} after damage
  * @param committed the last entry that it knows to be committed
- * @param ledTerm the last term in which it was the leader; 0 if it knows of none, or its log is in doubt
+ * @param ledTerm the last term in which it was the leader; 0 if it knows of none, or its log is suspect
  * @param configurationIndex the log index of its newest configuration; beyond {@code last} if it has lost that entry
  * @param voters the voters in its newest configuration, old and new ones during a change
  */

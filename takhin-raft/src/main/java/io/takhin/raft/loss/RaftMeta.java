@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param votedFor the candidate that has its vote in this term, empty for none
  * @param configuration the last applied configuration entry in Base64, empty for none
- * @param doubt null if the log has everything that the replica has acknowledged
+ * @param suspectedLoss null if the log has everything that the replica has acknowledged
  * @param snapshotIndex the index of a snapshot that was on disk, -1 for none. Its loss matters even with a complete
  *     log, which lacks the records that were taken over from another Raft group
  * @param logId 24 bits that tell the files of this log from those of other Raft groups, nodes and clusters; they
@@ -24,7 +24,7 @@ public record RaftMeta(
         long term,
         String votedFor,
         String configuration,
-        @Nullable LogDoubt doubt,
+        @Nullable SuspectedLoss suspectedLoss,
         long snapshotIndex,
         int logId) {
 
@@ -47,7 +47,7 @@ public record RaftMeta(
     }
 
     /**
-     * Reads the file of a log that is new or has been recovered, so that it has no copy from another log.
+     * Reads the file of a log that is new or has been recovered, and therefore can't contain a copy from another log.
      *
      * @throws DamagedFileException if no copy of it is intact
      */
@@ -77,23 +77,28 @@ public record RaftMeta(
 
     /** A copy with another term and vote. */
     public RaftMeta withVote(long newTerm, String candidate) {
-        return new RaftMeta(newTerm, candidate, configuration, doubt, snapshotIndex, logId);
+        return new RaftMeta(newTerm, candidate, configuration, suspectedLoss, snapshotIndex, logId);
     }
 
     /** A copy with another configuration. */
     public RaftMeta withConfiguration(LogEntryProto entry) {
         return new RaftMeta(
-                term, votedFor, Base64.getEncoder().encodeToString(entry.toByteArray()), doubt, snapshotIndex, logId);
+                term,
+                votedFor,
+                Base64.getEncoder().encodeToString(entry.toByteArray()),
+                suspectedLoss,
+                snapshotIndex,
+                logId);
     }
 
-    /** A copy with another doubt, or none. */
-    public RaftMeta withDoubt(@Nullable LogDoubt newDoubt) {
-        return new RaftMeta(term, votedFor, configuration, newDoubt, snapshotIndex, logId);
+    /** A copy with another {@code SuspectedLoss}, or with none if it is null. */
+    public RaftMeta withSuspectedLoss(@Nullable SuspectedLoss newLoss) {
+        return new RaftMeta(term, votedFor, configuration, newLoss, snapshotIndex, logId);
     }
 
     /** A copy with another snapshot. */
     public RaftMeta withSnapshot(long index) {
-        return new RaftMeta(term, votedFor, configuration, doubt, index, logId);
+        return new RaftMeta(term, votedFor, configuration, suspectedLoss, index, logId);
     }
 
     /** Decodes the configuration. */

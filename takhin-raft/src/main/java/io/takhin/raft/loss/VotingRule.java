@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * How a replica votes while the end of its log is in doubt. Pure.
+ * How a replica votes while its log is suspect, that is, may have lost acknowledged entries. Pure.
  *
  * <p>Raft is safe because a voter refuses a candidate that lacks entries which the voter has acknowledged (§5.4.1). So
- * a replica in doubt votes as if it had the longest log that it may have had. That can block every candidate, and
- * {@link #review} finds what the other voters' logs prove about those entries (Alagappan et al., "Protocol-Aware
+ * a replica with a suspect log votes as if it had the longest log that it may have had. That can block every candidate,
+ * and {@link #review} finds what the other voters' logs prove about those entries (Alagappan et al., "Protocol-Aware
  * Recovery for Consensus-Based Storage", FAST 2018).
  */
 public final class VotingRule {
@@ -29,19 +29,22 @@ public final class VotingRule {
 
     private VotingRule() {}
 
-    /** Whether a replica may vote for a candidate, or for itself, whose log ends at this position. */
-    public static boolean allows(LogDoubt doubt, LogPosition candidate) {
-        return !doubt.atMost().isAheadOf(candidate);
+    /**
+     * Whether a replica with a suspect log may vote for a candidate, possibly itself, whose log ends at this position.
+     */
+    public static boolean allows(SuspectedLoss suspectedLoss, LogPosition candidate) {
+        return !suspectedLoss.atMost().isAheadOf(candidate);
     }
 
     /**
-     * Judges a doubt by the reports of the reachable replicas, including the replica's own. They must have been made
-     * after the doubt arose.
+     * Assesses a suspect log from the reports of the reachable replicas, including the replica's own. The reports must
+     * have been made after the log became suspect.
      */
-    public static Verdict review(LogDoubt doubt, List<LogReport> reports) {
+    public static Verdict review(SuspectedLoss suspectedLoss, List<LogReport> reports) {
         // A leader has all committed entries of earlier terms, and Ratis commits only what the leader has synced.
         var leader = reports.stream()
-                .filter(report -> report.ledTerm() >= Math.max(1, doubt.atMost().term()))
+                .filter(report ->
+                        report.ledTerm() >= Math.max(1, suspectedLoss.atMost().term()))
                 .map(LogReport::last)
                 .reduce(LogPosition::min);
         if (leader.isPresent()) {
@@ -65,7 +68,7 @@ public final class VotingRule {
         if (!absent.isEmpty()) {
             return new Absent(absent);
         }
-        // No copy of a later entry is left, so what looks like a torn write is now taken for one.
+        // No copy of a later entry is left, so what looks like a torn write is treated as a torn write.
         long hadMore = reports.stream()
                 .filter(report ->
                         best.hasVoter(report.nodeId()) && report.reached().isAheadOf(best.last()))

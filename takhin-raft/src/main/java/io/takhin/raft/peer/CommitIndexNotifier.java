@@ -14,7 +14,9 @@ import org.apache.ratis.server.leader.LogAppender;
  * applies several entries each time it wakes up. Thread-safe, but one thread at a time may send.
  */
 final class CommitIndexNotifier {
-    /** The wait after an entry that came after a pause, such as a change of metadata. No other is likely to follow. */
+    /**
+     * The wait after an entry that followed a pause, such as a metadata change. No further entry is likely to follow.
+     */
     private static final long ALONE_MS = 1;
 
     /** The wait between small entries. */
@@ -26,7 +28,8 @@ final class CommitIndexNotifier {
     private static final int BULK_BYTES = 16 << 10;
 
     /**
-     * The most that a follower is kept from applying. It has to fit the entries that the follower keeps on the heap.
+     * Maximum size of the entries sent while the commit index is withheld from a follower. They must fit within the
+     * entries that the follower keeps on the heap.
      */
     private static final int WITHHELD_BYTES_MAX = 512 << 10;
 
@@ -37,13 +40,13 @@ final class CommitIndexNotifier {
     private volatile long sentIndex = -1;
     private volatile long entryNanos;
 
-    /** When no further entry is expected any more. */
+    /** The time after which no further entry is expected. */
     private volatile long dueNanos;
 
     /** When {@link #sentIndex} last advanced. */
     private long advancedNanos;
 
-    /** The size of the entries that were sent since; at the maximum after a heartbeat. */
+    /** The size of the entries sent since {@code sentIndex} last advanced. A heartbeat sets it to the maximum. */
     private long withheldBytes = WITHHELD_BYTES_MAX;
 
     CommitIndexNotifier(LogAppender appender, PeerTimer watch, LongSupplier nanoTime) {
@@ -55,13 +58,19 @@ final class CommitIndexNotifier {
         this.advancedNanos = entryNanos;
     }
 
-    /** How long to wait for the next request after one with entries that came after a pause, in ms. */
+    /**
+     * How long to wait for the next request, in ms, after a request with entries of this size that followed a pause of
+     * {@code pauseMs}.
+     */
     private static long waitMs(int bytes, long pauseMs) {
         long waitMs = bytes >= BULK_BYTES ? BULK_MS : STEADY_MS;
         return pauseMs < waitMs ? waitMs : ALONE_MS;
     }
 
-    /** The commit index for a request with one entry of this size, when the leader's is {@code committed}. */
+    /**
+     * The commit index to send in a request with one entry of this size, when the leader's commit index is
+     * {@code committed}.
+     */
     long toSend(long committed, int bytes) {
         long stepMs = bytes >= BULK_BYTES ? BULK_MS : STEADY_MS;
         boolean isDue = withheldBytes >= WITHHELD_BYTES_MAX
@@ -96,7 +105,7 @@ final class CommitIndexNotifier {
 
         if (sentIndex < appender.getFollower().getMatchIndex() && checkScheduled.compareAndSet(false, true)) {
             long leftMs = TimeUnit.NANOSECONDS.toMillis(dueNanos - nanoTime.getAsLong());
-            // If the entry has taken long, others are probably queued behind it.
+            // If the answer took long, more entries are probably queued.
             watch.after(leftMs <= -STEADY_MS ? STEADY_MS : Math.max(0, leftMs) + 1, this::check);
         }
     }

@@ -10,22 +10,24 @@ import java.util.function.LongSupplier;
  * in each request, as in the "thrifty" mode of Paxos (Moraru et al., SOSP 2013, §6.2).
  *
  * <p>An entry after a pause or after a small one is never deferred. If a follower of the majority stalls, commits are
- * late once, by at most {@link #WAIT_NANOS_MAX}; it then no longer counts. Thread-safe.
+ * late once, by at most {@link #WAIT_NANOS_MAX}; that follower then stops counting towards the majority. Thread-safe.
  */
 final class Deferral {
     /** The longest time between two requests to a follower that lacks entries. */
     static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The same in round trips of the majority, so that a stall costs a fast cluster little. */
+    /** The longest deferral in round trips of the majority, so that a stall costs a fast cluster little. */
     static final int WAIT_ROUND_TRIPS = 16;
 
     /** A stream of smaller entries goes to all followers at once, so that the fastest ones determine the latency. */
     static final int ENTRY_BYTES_MIN = 16 << 10;
 
-    /** Larger requests would gain nothing. Their size is estimated from the last one. */
+    /** Larger requests would gain nothing. The size of the next request is estimated from the last request. */
     static final int REQUEST_BYTES_MAX = 1 << 20;
 
-    /** Well below the lag from which a follower keeps its cluster from coming to rest. */
+    /**
+     * Maximum lag of a deferred follower. Well below the lag at which a follower keeps its cluster from coming to rest.
+     */
     static final int LAG_ENTRIES_MAX = 12;
 
     /**
@@ -45,12 +47,12 @@ final class Deferral {
     /** The mean size of the entries in the last request; 0 after a heartbeat. */
     private volatile int entryBytes;
 
-    /** The moving average for requests with one large entry; 0 before the first. */
+    /** The moving average of the round trip of requests with one large entry; 0 before the first such request. */
     private volatile long roundTripNanos;
 
     /**
-     * The last result of {@link #remainingNanos}, until the next request. Keeps two followers from relying on each
-     * other.
+     * Whether the last call of {@link #remainingNanos} deferred; reset by the next request. Keeps two followers from
+     * each relying on the other to form the majority.
      */
     private volatile boolean deferred;
 
@@ -81,7 +83,7 @@ final class Deferral {
         }
     }
 
-    /** Whether the last request had large entries, without which the next one is not deferred. */
+    /** Whether the last request had large entries. Otherwise the next request is not deferred. */
     boolean followsLargeEntries() {
         return entryBytes >= ENTRY_BYTES_MIN;
     }

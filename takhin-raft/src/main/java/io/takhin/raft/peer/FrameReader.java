@@ -23,7 +23,10 @@ final class FrameReader {
     /** The buffer is at most this many times larger than the received bytes. */
     private static final int GROWTH = 4;
 
-    /** An earlier frame counts as received bytes up to this size, so that a usual entry needs only one buffer. */
+    /**
+     * Up to this size, an earlier frame is credited as received bytes when a buffer is sized, so that a typical entry
+     * needs only one buffer.
+     */
     private static final int CREDIT_BYTES_MAX = 512 << 10;
 
     private final InputStream in;

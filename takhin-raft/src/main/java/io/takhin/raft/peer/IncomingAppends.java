@@ -64,7 +64,7 @@ final class IncomingAppends {
     private RaftGroupIdProto remember(RaftRpcRequestProto header) throws IOException {
         var first = leaders.get(header.getRaftGroupId());
         if (first == null) {
-            // A connection for heartbeats outlasts any number of Raft groups.
+            // Forget removed Raft groups, because a heartbeat connection outlasts any number of them.
             var present = new HashSet<RaftGroupId>();
             port.requests().server().getGroupIds().forEach(present::add);
             leaders.keySet().removeIf(group -> !present.contains(ProtoUtils.toRaftGroupId(group)));
@@ -98,7 +98,7 @@ final class IncomingAppends {
         }
     }
 
-    /** Called when the connection has ended: the leaders that used it may have, too. */
+    /** Called when the connection has closed: the leaders that used it may have crashed. */
     void disconnected() throws IOException {
         for (var leader : leaders.values()) {
             port.requests().disconnected(leader);

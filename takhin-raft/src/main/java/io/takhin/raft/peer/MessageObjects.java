@@ -15,13 +15,16 @@ import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
  */
 final class MessageObjects {
 
-    /** In an entry or a heartbeat. A joint configuration names each member twice, with its id and its address. */
+    /**
+     * Maximum number of objects in an entry or a heartbeat. A joint configuration names each member twice, with its id
+     * and its address.
+     */
     static final int PART_MAX = 2 * 3 * PeerLimits.MEMBERS_MAX + 16;
 
-    /** In any message. An append request is a heartbeat with entries. */
+    /** Maximum number of objects in any message. An append request is a heartbeat with entries. */
     static final int MAX = (1 + PeerLimits.ENTRIES_MAX) * PART_MAX;
 
-    /** The heap of a parsed object. */
+    /** Heap used per parsed object, in bytes. */
     static final int HEAP_BYTES = 64;
 
     /** Messages up to this size are parsed without a check. */

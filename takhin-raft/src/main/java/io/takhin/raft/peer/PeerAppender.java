@@ -42,7 +42,7 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
     /** One request is on the link and one on the follower's disk; the others cover the latency of the link. */
     private static final int WINDOW = 8;
 
-    /** Interval between notifications that the log starts later, while the follower copies a snapshot. */
+    /** Interval between InstallSnapshot notifications while the follower copies a snapshot. */
     private static final long NOTIFY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Larger entries are sent to the followers in parallel, because copying them costs more than waking threads. */
@@ -141,7 +141,8 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
                 current.add(((PeerAppender) voter).deferral);
             }
         }
-        // The voters are these, this follower and the leader. Half of them are a majority with the leader.
+        // The voters are the other voters, this follower and the leader. Half of all voters, rounded down, form a
+        // majority with the leader.
         return deferral.remainingNanos(new Deferral.Others(voters.size() / 2 + 1, current));
     }
 
@@ -329,7 +330,8 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
             return;
         }
         int count = request.getEntriesCount();
-        // Opened first, because that may fail: from here on the connection fails the requests that count as sent.
+        // Open the connection first, because that may fail. Once a request is tracked as sent, the connection reports
+        // its failure.
         var connection = count == 0 ? rpc.heartbeatsTo(getFollowerId()).get() : entries.get();
         var message =
                 startsAtUnconfirmedEntry(request) ? SharedEntry.withPrevious(request, getRaftLog()::get) : request;
@@ -389,7 +391,7 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
             getFollower()
                     .setNextIndex(
                             requested.orElse(Math.max(matched, failure.get().firstIndex())));
-            // A follower that is copying a snapshot replies to every request in this way.
+            // Back off, because a follower that is copying a snapshot refuses every request in this way.
             failed(null);
         } else if (inFlight.oldest()
                 .filter(sent -> sent.isOlderThan(AppenderConnection.SILENT_NANOS))

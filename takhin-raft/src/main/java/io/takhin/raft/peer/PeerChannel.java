@@ -43,7 +43,9 @@ final class PeerChannel implements AutoCloseable {
      */
     static final long PREFACE = 0x7461_6B68_696E_000BL;
 
-    /** Maximum size of a frame: twice that of an append request, and that of the largest answer. */
+    /**
+     * Maximum size of a frame. It is twice the maximum size of an append request, and also limits the largest answer.
+     */
     @Limit(of = "Message between nodes", value = "it is not sent, and only its request fails")
     static final int FRAME_BYTES_MAX = 16 << 20;
 
@@ -177,7 +179,7 @@ final class PeerChannel implements AutoCloseable {
     }
 
     /**
-     * Accepts a peer's connection, and reads its identity within the timeout of the watch.
+     * Accepts a peer's connection, and reads its identity within the timeout of {@code watch}.
      *
      * @throws PeerProtocolException if it is not a node, or one that this node refuses; a refused node has received the
      *     reason
@@ -282,7 +284,7 @@ final class PeerChannel implements AutoCloseable {
         return bytes <= SMALL_BYTES || bytes <= channel.getOption(StandardSocketOptions.SO_SNDBUF);
     }
 
-    /** Sends a frame with these parts, like the other method. */
+    /** Sends a frame that consists of these parts, with the same guarantees as for a message. */
     void write(PeerFrameType kind, long call, ByteBuffer... parts) throws IOException {
         int size = Stream.of(parts).mapToInt(ByteBuffer::remaining).sum();
         kind.check(size);

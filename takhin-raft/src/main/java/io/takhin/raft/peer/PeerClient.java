@@ -146,7 +146,7 @@ public final class PeerClient implements PeerMessenger {
     private PeerConnection connection(RaftMember peer) throws IOException {
         var slot = slots.computeIfAbsent(peer, one -> new SharedPeerConnection(one, "messages", watch));
         if (closed) {
-            // It may have been added after close() had passed.
+            // The slot may have been added after close() closed the others.
             slot.close();
         }
         return slot.get();

@@ -60,7 +60,7 @@ final class PeerConnection implements AutoCloseable {
         return connection;
     }
 
-    /** Connects through a relay, or with null directly. Each step of that may take {@code timeoutMs}. */
+    /** Connects through a relay, or directly if {@code relay} is null. Each step may take {@code timeoutMs}. */
     static PeerConnection open(RaftMember peer, @Nullable RaftMember relay, String use, int timeoutMs, PeerTimer watch)
             throws IOException {
         var address = watch.gate().addressOf(peer);
@@ -129,7 +129,7 @@ final class PeerConnection implements AutoCloseable {
                 .thenCompose(answer -> parsed(answer, parser));
     }
 
-    /** Sends a request of these bytes, like the other method. */
+    /** Sends a request that is already serialized, with the same outcomes as for a protocol buffer. */
     CompletableFuture<byte[]> call(PeerFrameType kind, ByteBuffer request) {
         int bytes = request.remaining();
         unansweredBytes.addAndGet(bytes);
@@ -138,9 +138,7 @@ final class PeerConnection implements AutoCloseable {
                 .thenApply(PeerFrame::body);
     }
 
-    /**
-     * Whether such a request of this size can be sent without waiting for the peer, even if that has stopped reading.
-     */
+    /** Whether a serialized request of this size can be sent without blocking, even if the peer has stopped reading. */
     boolean hasRoomFor(int bytes) throws IOException {
         return isOpen() && channel.canBuffer(unansweredBytes.get() + bytes);
     }
@@ -214,7 +212,8 @@ final class PeerConnection implements AutoCloseable {
             gate.unreachable(peer, address);
             gate.refused(welcome.from(), welcome.refusal());
         }
-        // Only now, so that a node that was replaced knows that before it continues its start.
+        // Complete only after reporting the refusal, so that a replaced node learns of its replacement before it
+        // continues its start.
         reached.complete(welcome.from());
         if (!welcome.refusal().isEmpty()) {
             throw new HandshakeException(welcome.refusal());

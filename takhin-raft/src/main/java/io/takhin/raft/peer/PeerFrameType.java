@@ -8,7 +8,10 @@ enum PeerFrameType {
     VOTE(1, PeerFrameType.SMALL),
     /** {@code AppendEntriesRequestProto} (Raft §5.3), heartbeats included. */
     APPEND(2, PeerChannel.FRAME_BYTES_MAX),
-    /** {@code InstallSnapshotRequestProto}: only notifications that the log starts later, never a snapshot. */
+    /**
+     * {@code InstallSnapshotRequestProto}: only a notification that the leader has purged needed entries, never a
+     * snapshot.
+     */
     INSTALL(3, PeerFrameType.SMALL),
     /** {@code StartLeaderElectionRequestProto}, used to transfer leadership. */
     ELECTION(4, PeerFrameType.SMALL),

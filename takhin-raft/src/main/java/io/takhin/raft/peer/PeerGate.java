@@ -77,7 +77,7 @@ public interface PeerGate {
     }
 
     /**
-     * Whether this node grants a candidate's pre-vote. It does not if it could serve clients itself and does not know
+     * Whether this node grants a candidate's pre-vote. It refuses if it could serve clients itself and does not know
      * that the candidate can.
      */
     default boolean supports(int candidate) {

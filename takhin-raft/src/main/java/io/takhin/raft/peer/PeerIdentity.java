@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param incarnation the random id of its data directory
  * @param joinedIndex the last index of the metadata log when the node was added, with the recovery epoch in its high
  *     bits; 0 for an initial voter. Of two incarnations of a node, the one with the higher index is the member
- * @param start the random id of its process. Two processes that differ only in this run on copies of one directory
+ * @param start the random id of its process. Two processes that differ only in this id are running on copies of the
+ *     same directory
  * @param address where its peers reach it, {@code host:port}
  * @param lastEntries the index of the last entry on its disk, by Raft group; empty until all logs are open
  * @param incomplete true if some of its partition logs lack records, null otherwise
- * @param inDoubt the Raft groups in which it knows that it may have lost entries, and votes accordingly
- * @param recovered its last epoch in which the metadata has had a leader; null for the first one while it has none
+ * @param suspectLogs the Raft groups in which its log is suspect: it may have lost entries, and votes accordingly
+ * @param recovered its last recovery epoch in which the metadata group has had a leader; null stands for the first
+ *     epoch while that group has no leader
  */
 public record PeerIdentity(
         String clusterId,
@@ -27,13 +29,13 @@ public record PeerIdentity(
         String address,
         Map<String, Long> lastEntries,
         @Nullable Boolean incomplete,
-        List<String> inDoubt,
+        List<String> suspectLogs,
         @Nullable RecoveryEpoch recovered) {
 
     /** Copies the collections. */
     public PeerIdentity {
         lastEntries = Map.copyOf(lastEntries);
-        inDoubt = List.copyOf(inDoubt);
+        suspectLogs = List.copyOf(suspectLogs);
     }
 
     /** A node that does not belong to a cluster yet. */
@@ -41,7 +43,7 @@ public record PeerIdentity(
         return new PeerIdentity("", nodeId, "", 0, "", address, Map.of(), null, List.of(), null);
     }
 
-    /** Whether partitions of it lack records, because their replicas on it are offline. */
+    /** Whether some of the node's partition logs lack records because they are offline. */
     public boolean lacksRecords() {
         return incomplete != null && incomplete;
     }

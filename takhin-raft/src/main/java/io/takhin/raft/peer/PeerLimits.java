@@ -3,8 +3,8 @@ package io.takhin.raft.peer;
 import io.takhin.common.config.Limit;
 
 /**
- * The most that a node sends to its peers. Senders keep to these bounds, and each limit of a receiver is derived from
- * them, so that no node refuses a message of another one.
+ * Upper bounds for what a node sends to its peers. Senders keep to these bounds, and each limit of a receiver is
+ * derived from them, so that no node refuses another node's message.
  */
 public final class PeerLimits {
 
@@ -12,7 +12,10 @@ public final class PeerLimits {
     @Limit(of = "Nodes of a cluster, including learners", value = "further ones are refused")
     public static final int MEMBERS_MAX = 100;
 
-    /** Maximum number of Raft groups on a node: the metadata, and each data group beside one that it replaces. */
+    /**
+     * Maximum number of Raft groups on a node: the metadata group, and each data group together with the group that it
+     * replaces.
+     */
     public static final int RAFT_GROUPS_MAX = 1 + 2 * 512;
 
     /** Maximum number of entries in an append request. */

@@ -7,7 +7,7 @@ public final class PeerNotReadyException extends IOException {
 
     private static final long serialVersionUID = 1;
 
-    /** With a text for users. */
+    /** Creates an exception with a message for users. */
     public PeerNotReadyException(String message) {
         super(message);
     }

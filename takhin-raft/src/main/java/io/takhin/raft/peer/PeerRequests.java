@@ -47,9 +47,9 @@ import org.slf4j.LoggerFactory;
  * configuration names it.
  *
  * <p><b>A configuration with a snapshot.</b> Ratis drops its current configuration before it stores the received one.
- * An election in between finds that this node is not a member, and stops the group. Each notification that the log
- * starts later carries a configuration, usually the current one, sometimes from a former leader. In these cases it is
- * removed from the request.
+ * An election in between finds that this node is not a member, and stops the group. Each InstallSnapshot notification
+ * carries a configuration, usually the current one, sometimes from a former leader. In these cases it is removed from
+ * the request.
  *
  * <p><b>Candidates that are not members.</b> The reply would stop their group. A joining node whose leader died can be
  * such a candidate, and will be added again shortly. A removed node learns of its removal in another way and records
@@ -114,7 +114,7 @@ final class PeerRequests {
         }
     }
 
-    /** Handles a notification that the leader's log starts later. */
+    /** Handles an InstallSnapshot notification: the leader has purged entries that this node needs. */
     InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         var first = RatisForms.position(request.getNotification().getFirstAvailableTermIndex());
         guard(division(request.getServerRequest())).requireConsistent(request.getLeaderTerm(), () -> Stream.of(first));
@@ -160,8 +160,9 @@ final class PeerRequests {
                     .start(() ->
                             division.getStateMachine().event().notifyLeaderChanged(division.getMemberId(), candidate));
         }
-        if (guard.doubt().isPresent()) {
-            // A candidate ignores the vote of an empty log, although this replica knows what it had.
+        if (guard.suspectedLoss().isPresent()) {
+            // Omit the last entry: a candidate ignores the vote of a replica with an empty log, although this replica
+            // knows which entries it had.
             reply = reply.toBuilder().clearLastEntry().build();
         }
         return reply.getShouldShutdown()

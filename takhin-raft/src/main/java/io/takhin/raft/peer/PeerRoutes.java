@@ -31,7 +31,7 @@ public final class PeerRoutes {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerRoutes.class);
 
-    /** How long a peer may take for an answer or a handshake before its route is in doubt. */
+    /** How long a peer may take for an answer or a handshake before its route is considered possibly broken. */
     static final Duration ANSWER_TIMEOUT = Duration.ofMillis(300);
 
     /**
@@ -53,7 +53,10 @@ public final class PeerRoutes {
      */
     private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(2);
 
-    /** The consecutive direct handshakes after which a relay is given up, so that a flapping link is not used. */
+    /**
+     * The number of consecutive direct handshakes after which the route becomes direct again, so that a flapping link
+     * is not used.
+     */
     static final int HANDSHAKES_TO_RETURN = 3;
 
     private final Map<Integer, Route> routes = new ConcurrentHashMap<>();
@@ -63,7 +66,7 @@ public final class PeerRoutes {
     @FunctionalInterface
     interface Probe {
 
-        /** Whether it was completed in time, through a relay or with null directly. */
+        /** Whether the handshake was completed in time, through {@code relay}, or directly if it is null. */
         boolean reaches(@Nullable RaftMember relay, Duration timeout);
     }
 
@@ -87,7 +90,7 @@ public final class PeerRoutes {
                 .orElseThrow(() -> new PeerRefusalException("node " + id + " is not a member of this cluster"));
     }
 
-    /** The node id of the relay by that of each member that is reached through one. */
+    /** Maps the node id of each member that is reached through a relay to the node id of that relay. */
     public Map<Integer, Integer> relayed() {
         var relayed = new TreeMap<Integer, Integer>();
         routes.forEach((id, route) -> {
@@ -118,10 +121,10 @@ public final class PeerRoutes {
         private final AtomicBoolean checking = new AtomicBoolean();
         private volatile @Nullable RaftMember relay;
 
-        /** The searches without a result since the peer has last answered directly. */
+        /** The number of failed searches for a relay since the peer last answered directly. */
         private final AtomicInteger failedSearches = new AtomicInteger();
 
-        // Used by the thread that has set checking.
+        // Used only by the thread that has set {@code checking}.
         private int directHandshakes;
         private long nextSearchNanos = System.nanoTime();
 
@@ -136,8 +139,8 @@ public final class PeerRoutes {
         }
 
         /**
-         * Tracks a connection that was opened through a relay or null, and closes it if the route has changed
-         * meanwhile.
+         * Tracks a connection that was opened through a relay, or directly if {@code through} is null. Closes it if the
+         * route has changed meanwhile.
          */
         void add(PeerConnection connection, @Nullable RaftMember through) {
             connections.removeIf(known -> !known.isOpen());
@@ -147,7 +150,10 @@ public final class PeerRoutes {
             }
         }
 
-        /** Whether {@link #check} has nothing to do. If so, the next search begins with the first timeout again. */
+        /**
+         * Whether the route is direct and the peer has answered, so that {@link #check} has nothing to do. If so,
+         * resets the timeout of the next relay search.
+         */
         boolean confirmDirect(long sinceNanos) {
             boolean works = relay == null && hasAnswered(sinceNanos);
             if (works) {

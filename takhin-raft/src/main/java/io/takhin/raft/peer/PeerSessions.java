@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class PeerSessions {
 
-    /** Twice of what the members need, so that one address can't keep the others out. */
+    /** Twice the limit per address, so that one address can't keep the others out. */
     @Limit(
             of = "Connections of peers",
             value = "a new connection replaces one without a completed handshake; without one, it is closed")

@@ -30,7 +30,7 @@ public record PeerSocket(InputStream in, OutputStream out, OptionalInt node) {
     private static final int HANDSHAKE = 22;
     private static final int TLS_RECORD_BYTES = 16 << 10;
 
-    /** All releases support it, and it reveals less than TLS 1.2. */
+    /** All releases support TLS 1.3, and it reveals less than TLS 1.2. */
     private static final String[] PROTOCOLS = {"TLSv1.3"};
 
     /** Whether the peer can be this node: its certificate names it, or it has none. */
@@ -106,7 +106,10 @@ public record PeerSocket(InputStream in, OutputStream out, OptionalInt node) {
                 .array();
     }
 
-    /** Lets a command that was given this port name the mistake. The probe's first byte, 0, has been read. */
+    /**
+     * Tells a command that was given this port by mistake that it is the Raft port. The probe's first byte, 0, has been
+     * read.
+     */
     private static void answerProbe(Socket socket, int timeoutMs) throws IOException {
         try (var _ = new HandshakeLimit(socket, timeoutMs)) {
             var plain = plain(socket, (byte) 0);

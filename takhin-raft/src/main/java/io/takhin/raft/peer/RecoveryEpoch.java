@@ -6,13 +6,13 @@ import java.util.List;
  * The time between two recoveries of a cluster from the loss of its quorum. The ids of all Raft groups are derived from
  * it, so nodes in different epochs replicate nothing to each other.
  *
- * @param number higher than that of each survivor before; 0 until the first recovery
+ * @param number higher than the previous epoch number of every survivor; 0 until the first recovery
  * @param survivors the ids of the nodes that took part, sorted. They distinguish the recoveries of nodes that could not
  *     reach each other
  */
 public record RecoveryEpoch(int number, List<Integer> survivors) {
 
-    /** That of a cluster that was never recovered. */
+    /** The epoch of a cluster that was never recovered. */
     public static final RecoveryEpoch FIRST = new RecoveryEpoch(0, List.of());
 
     /** Copies and sorts the list. */
@@ -21,8 +21,8 @@ public record RecoveryEpoch(int number, List<Integer> survivors) {
     }
 
     /**
-     * Whether a node in another epoch was given up by this recovery or an earlier one. It may have entered one with the
-     * same number just before.
+     * Whether this recovery or an earlier one has excluded a node that is in another epoch. That node may have entered
+     * a different epoch with the same number just before.
      */
     public boolean excludes(int node, RecoveryEpoch itsEpoch) {
         return number >= itsEpoch.number && !equals(itsEpoch) && !survivors.contains(node);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class SharedPeerConnection implements AutoCloseable {
 
     /** After a failed attempt to connect, further ones fail immediately for this long. */
-    private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RECONNECT_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Far longer than the interval at which an unreachable member is tried again. */
     private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -65,7 +65,7 @@ final class SharedPeerConnection implements AutoCloseable {
             if (closed) {
                 throw new IOException("the connection was closed");
             }
-            if (failure != null && System.nanoTime() - failedNanos < REST_NANOS) {
+            if (failure != null && System.nanoTime() - failedNanos < RECONNECT_BACKOFF_NANOS) {
                 throw new IOException(failure.getMessage(), failure);
             }
             attemptNanos = System.nanoTime();
@@ -84,7 +84,7 @@ final class SharedPeerConnection implements AutoCloseable {
         }
     }
 
-    /** Closes it if it is broken, and nobody has tried to open it for a while. Does not block. */
+    /** Closes this connection if it is broken and nobody has tried to open it for a while. Does not block. */
     boolean closeIfAbandoned() {
         if (!connecting.tryLock()) {
             return false;

@@ -21,9 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The snapshot files of one Raft group, named {@code <term>_<index>}. Each snapshot is stored twice, because the log
- * before it is purged and an only voter has no peer to copy it from. Once there are three files, the next one
- * overwrites the oldest: its blocks stay allocated, so that a snapshot can be written while the disk is full. Not
- * thread-safe.
+ * before it is purged and a sole voter has no peer to copy it from. Once there are three files, the next one overwrites
+ * the oldest: its blocks stay allocated, so that a snapshot can be written while the disk is full. Not thread-safe.
  */
 public final class SnapshotDirectory implements SnapshotStore {
 
@@ -81,7 +80,7 @@ public final class SnapshotDirectory implements SnapshotStore {
         for (var file : List.of(file(snapshot.at()), copy(snapshot.at()))) {
 
             if (!Files.exists(file)) {
-                // A crash between the two writes leaves this as well.
+                // A missing file is not damage: a crash between the two writes also leaves one file missing.
                 write(file, bytes);
             } else if (!Arrays.equals(bytes, Files.readAllBytes(file))) {
                 damaged = Optional.of(file);

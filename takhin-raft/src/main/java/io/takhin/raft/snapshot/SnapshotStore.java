@@ -14,7 +14,10 @@ public interface SnapshotStore {
     /** Writes a snapshot, which survives a power loss on return. */
     void write(Snapshot snapshot) throws IOException;
 
-    /** Rewrites the missing or damaged copies of a snapshot, and returns one that was damaged. Durable on return. */
+    /**
+     * Rewrites the missing or damaged copies of a snapshot, and returns a file that was damaged, if any. Durable on
+     * return.
+     */
     default Optional<Path> repair(Snapshot snapshot) throws IOException {
         return Optional.empty();
     }

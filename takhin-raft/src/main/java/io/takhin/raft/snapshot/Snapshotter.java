@@ -87,7 +87,7 @@ public final class Snapshotter {
         return newest;
     }
 
-    /** Notes that the state was replaced by that of a snapshot. */
+    /** Records that the state was replaced by an installed snapshot. */
     public void continues(Snapshot snapshot) {
         termStarts = snapshot.termStarts();
     }
@@ -143,14 +143,17 @@ public final class Snapshotter {
     }
 
     /**
-     * Writes the newest snapshot again where its files are missing or damaged, and returns one that was damaged.
+     * Rewrites the missing or damaged files of the newest snapshot, and returns a file that was damaged, if any.
      * Blocks.
      */
     public synchronized Optional<Path> repair() throws IOException {
         return newest.isPresent() && !ended ? store.repair(newest.get()) : Optional.empty();
     }
 
-    /** Writes no file after the return, so that the replica can be deleted, and a later one finds nothing of it. */
+    /**
+     * Stops writing snapshots. No file is written after this returns, so the replica can be deleted and a later replica
+     * finds none of its files.
+     */
     public synchronized void end() {
         ended = true;
     }

@@ -112,13 +112,13 @@ public interface ConcurrentUtils {
         return JavaUtils.allOf(done);
     }
 
-    /** As above, for a collection. */
+    /** Runs an action for each element of a collection, like the method for streams. */
     static <E, T extends Throwable> CompletableFuture<Void> parallelForEachAsync(
             Collection<E> elements, CheckedConsumer<? super E, T> action, Executor threads) {
         return parallelForEachAsync(elements.stream(), elements.size(), action, threads);
     }
 
-    /** As above, for the numbers from 0 to {@code size} - 1. */
+    /** Runs an action for each number from 0 to {@code size} - 1, like the method for streams. */
     static <T extends Throwable> CompletableFuture<Void> parallelForEachAsync(
             int size, CheckedConsumer<Integer, T> action, Executor threads) {
         return parallelForEachAsync(IntStream.range(0, size).boxed(), size, action, threads);

@@ -68,9 +68,9 @@ class OfflineLogTest {
         // Then
         var log = OfflineLog.read(directory.resolve("a"), 'a', NO_SNAPSHOT);
         assertEquals(LogPosition.START, log.end());
-        assertEquals(0, log.doubt().orElseThrow().atLeast().index());
+        assertEquals(0, log.suspectedLoss().orElseThrow().atLeast().index());
         assertEquals(
                 Optional.empty(),
-                OfflineLog.read(directory.resolve("b"), 'b', NO_SNAPSHOT).doubt());
+                OfflineLog.read(directory.resolve("b"), 'b', NO_SNAPSHOT).suspectedLoss());
     }
 }

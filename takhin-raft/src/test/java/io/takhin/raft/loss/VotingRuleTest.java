@@ -58,14 +58,14 @@ class VotingRuleTest {
     }
 
     @Test
-    void anEntryThatOneVoterKnowsToBeCommittedIsNotGivenUp() {
+    void anEntryThatOneVoterKnowsToBeCommittedIsNotDiscarded() {
         // Given
         var voters = List.of(new RaftMember(1, "a"), new RaftMember(2, "b"));
         var reports = List.of(
                 new LogReport(1, OLD, NEWEST, RECENT, 0, 0, voters), new LogReport(2, OLD, OLD, OLD, 0, 0, voters));
 
         // When, then
-        assertEquals(new VotingRule.Lost(OLD), VotingRule.review(new LogDoubt(NEWEST, ANY, ""), reports));
+        assertEquals(new VotingRule.Lost(OLD), VotingRule.review(new SuspectedLoss(NEWEST, ANY, ""), reports));
     }
 
     @Test
@@ -77,7 +77,7 @@ class VotingRuleTest {
                 new LogReport(2, RECENT, RECENT, OLD, 0, 0, voters));
 
         // When, then
-        assertEquals(new VotingRule.Absent(List.of(3)), VotingRule.review(new LogDoubt(OLD, ANY, ""), reports));
+        assertEquals(new VotingRule.Absent(List.of(3)), VotingRule.review(new SuspectedLoss(OLD, ANY, ""), reports));
     }
 
     @Test
@@ -89,7 +89,7 @@ class VotingRuleTest {
                 new LogReport(2, RECENT, RECENT, OLD, 0, 0, voters.subList(0, 2)));
 
         // When, then
-        assertEquals(new VotingRule.Absent(List.of(3)), VotingRule.review(new LogDoubt(OLD, ANY, ""), reports));
+        assertEquals(new VotingRule.Absent(List.of(3)), VotingRule.review(new SuspectedLoss(OLD, ANY, ""), reports));
     }
 
     private static Stream<List<Condition>> combinations(int size) {
@@ -110,7 +110,7 @@ class VotingRuleTest {
         private final LogPosition committed;
 
         /** Of the voters that have started. That of an intact one is bounded by its log. */
-        private final List<LogDoubt> doubts = new ArrayList<>();
+        private final List<SuspectedLoss> suspects = new ArrayList<>();
 
         Cluster(List<Condition> voters, int leader, boolean leaderRemembers) {
             this.voters = voters;
@@ -130,9 +130,9 @@ class VotingRuleTest {
             boolean lossIsEvident = isMajority(voters.stream().filter(voter -> !committed.isAheadOf(voter.atLeast)));
             for (var starting : voters) {
                 // When
-                doubts.add(new LogDoubt(starting.atLeast, starting.atMost, ""));
+                suspects.add(new SuspectedLoss(starting.atLeast, starting.atMost, ""));
                 var verdicts = review();
-                var running = voters.subList(0, doubts.size());
+                var running = voters.subList(0, suspects.size());
                 var winners = winners();
 
                 // Then
@@ -161,15 +161,15 @@ class VotingRuleTest {
 
         private List<VotingRule.Verdict> review() {
             var verdicts = new ArrayList<VotingRule.Verdict>();
-            for (int id = 0; id < doubts.size(); id++) {
-                if (isInDoubt(id)) {
+            for (int id = 0; id < suspects.size(); id++) {
+                if (isSuspect(id)) {
                     verdicts.add(VotingRule.review(
-                            doubts.get(id),
-                            IntStream.range(0, doubts.size())
+                            suspects.get(id),
+                            IntStream.range(0, suspects.size())
                                     .mapToObj(this::report)
                                     .toList()));
                     if (verdicts.getLast() instanceof VotingRule.Complete(var at)) {
-                        doubts.set(id, doubts.get(id).boundedBy(at));
+                        suspects.set(id, suspects.get(id).boundedBy(at));
                     }
                 }
             }
@@ -181,26 +181,26 @@ class VotingRuleTest {
             return new LogReport(
                     id,
                     last,
-                    doubts.get(id).atLeast().max(last),
+                    suspects.get(id).atLeast().max(last),
                     LogPosition.START,
-                    id == leader && leaderRemembers && !isInDoubt(id) ? TERM : 0,
+                    id == leader && leaderRemembers && !isSuspect(id) ? TERM : 0,
                     0,
                     members);
         }
 
-        private boolean isInDoubt(int id) {
+        private boolean isSuspect(int id) {
             return !votesFor(id, voters.get(id).last);
         }
 
         private boolean votesFor(int id, LogPosition candidate) {
-            return !voters.get(id).last.isAheadOf(candidate) && VotingRule.allows(doubts.get(id), candidate);
+            return !voters.get(id).last.isAheadOf(candidate) && VotingRule.allows(suspects.get(id), candidate);
         }
 
         private List<LogPosition> winners() {
-            return IntStream.range(0, doubts.size())
-                    .filter(id -> !isInDoubt(id))
+            return IntStream.range(0, suspects.size())
+                    .filter(id -> !isSuspect(id))
                     .mapToObj(id -> voters.get(id).last)
-                    .filter(last -> isMajority(IntStream.range(0, doubts.size())
+                    .filter(last -> isMajority(IntStream.range(0, suspects.size())
                             .filter(id -> votesFor(id, last))
                             .boxed()))
                     .toList();
@@ -212,7 +212,7 @@ class VotingRuleTest {
 
         @Override
         public String toString() {
-            return voters + ", of which " + doubts.size() + " run; last leader: " + leader;
+            return voters + ", of which " + suspects.size() + " run; last leader: " + leader;
         }
     }
 }

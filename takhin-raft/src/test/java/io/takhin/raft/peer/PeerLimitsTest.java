@@ -171,7 +171,7 @@ class PeerLimitsTest {
     }
 
     @Test
-    void acceptsTheHandshakeOfANodeWithAllRaftGroupsInDoubt() throws Exception {
+    void acceptsTheHandshakeOfANodeWhoseRaftLogsAreAllSuspect() throws Exception {
         // Given
         var lastEntries = IntStream.range(0, RAFT_GROUPS_MAX)
                 .boxed()

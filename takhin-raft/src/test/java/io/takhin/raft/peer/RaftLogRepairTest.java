@@ -109,7 +109,7 @@ class RaftLogRepairTest {
         assertEquals(
                 new VotingRule.Absent(List.of(2, 3)),
                 replica.integrity()
-                        .map(log -> VotingRule.review(log.doubt().orElseThrow(), List.of(log.report())))
+                        .map(log -> VotingRule.review(log.suspectedLoss().orElseThrow(), List.of(log.report())))
                         .orElseThrow());
     }
 
@@ -152,7 +152,7 @@ class RaftLogRepairTest {
         assertEquals(List.of("the Raft log of test can't be read; start the node again, which repairs it"), failures);
         assertTrue(damage.orElseThrow().contains(file.toString()), damage::toString);
         assertEquals(GROWTH.get(1), log().get(1));
-        assertEquals(Optional.empty(), replica.integrity().orElseThrow().doubt());
+        assertEquals(Optional.empty(), replica.integrity().orElseThrow().suspectedLoss());
     }
 
     /** Leaves a stopped node that has applied all entries. */

@@ -22,7 +22,7 @@ record TestRun(String module, String test, List<String> options) {
         return new TestRun(module, test, List.copyOf(all));
     }
 
-    /** This run reduced to a test that has failed in it, and for a simulation to the seed that has. */
+    /** Returns this run reduced to one failed test and, for a simulation, to the seed that failed. */
     TestRun only(TestResult failure) {
         var seed = FAILED_SEED.matcher(failure.reason());
         if (!seed.lookingAt()) {

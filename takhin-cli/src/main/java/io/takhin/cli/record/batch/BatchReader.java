@@ -31,7 +31,10 @@ public final class BatchReader {
     private long maxTimestampMs;
     private boolean stampedByLog;
 
-    /** Reads batches that decompress to a quarter of the heap: meanwhile their records are in memory twice. */
+    /**
+     * Creates a reader that limits a decompressed batch to a quarter of the heap, because its records are in memory
+     * twice during decompression.
+     */
     public BatchReader() {
         this((int) Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE / 2));
     }
@@ -118,7 +121,8 @@ public final class BatchReader {
         } catch (IOException e) {
             throw damaged("it can't be decompressed: " + e.getMessage(), e);
         } catch (OutOfMemoryError e) {
-            // Snappy allocates the announced size, and this command needs memory for nothing else.
+            // Snappy allocates the size that the batch declares. Nothing else in this command needs much memory, so the
+            // batch is the cause.
             throw tooLarge();
         }
         if (recordsEnd > decompressedBytesMax) {

@@ -75,7 +75,10 @@ public enum Codec {
         }
     }
 
-    /** Except in packages for Linux, the libraries unpack their native code into a temporary directory. */
+    /**
+     * The error for a native library that can't be loaded. Except in packages for Linux, the libraries unpack their
+     * native code into a temporary directory.
+     */
     private TakhinException notLoaded(Error cause) {
         return TakhinException.of(
                         ErrorCode.STORAGE,

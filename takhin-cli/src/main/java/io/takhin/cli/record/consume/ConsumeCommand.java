@@ -140,7 +140,7 @@ public record ConsumeCommand(Clients clients) implements Command {
                         + " share.auto.offset.reset for later partitions; the isolation"
                         + " level is its config share.isolation.level. --commit manual prints one record at a time"
                         + " and reads a line for it: release delivers the record again, reject"
-                        + " gives it up, and any other line accepts it.")
+                        + " archives it, and any other line accepts it.")
                 .arguments(TOPICS)
                 .options(
                         FROM,

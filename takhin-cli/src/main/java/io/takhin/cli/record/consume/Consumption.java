@@ -108,7 +108,8 @@ final class Consumption {
                 return true;
             }
             if (!frame.get().batches().hasRemaining()) {
-                // The progress of a search can arrive without a pause, and its matches must not wait for one.
+                // A search can send progress frames continuously, so flush its matches here instead of waiting for a
+                // pause.
                 flush();
                 int range = frame.get().partition();
                 stream.deleted().ifPresent(gap -> report(stream.ranges().get(range), gap.start(), gap.end()));
@@ -132,7 +133,8 @@ final class Consumption {
     }
 
     /** The next batches, empty at the end, null after a timeout. Flushes the output before a longer wait. */
-    @SuppressWarnings({"OptionalAssignedToNull", "NullableOptional"}) // three answers, of which two are the stream's
+    @SuppressWarnings({"OptionalAssignedToNull", "NullableOptional"
+    }) // null for a timeout, besides the stream's Optional
     private @Nullable Optional<Frame.Batches> next(ResumableStream stream) throws IOException, InterruptedException {
         var wait = BUSY;
         while (true) {

@@ -96,7 +96,7 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
                     client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), timeout);
                 }
             } else if (toEnd) {
-                // The ends can be pinned only once the topics exist, for which an empty stream waits.
+                // The end offsets can be pinned only once the topics exist. Opening an empty stream waits for that.
                 var empty = new ConsumeRequest(request.topics(), List.of(), OffsetSpec.END, OffsetSpec.END, true, true);
                 client.consume(empty, openTimeout).close();
             }

@@ -66,7 +66,10 @@ final class ResumableStream implements AutoCloseable {
         addRanges();
     }
 
-    /** A stream that is continued also has the partitions that were added to its topics. */
+    /**
+     * Adds the ranges that are new in the current stream. A resumed stream includes the partitions that were added to
+     * its topics meanwhile.
+     */
     private void addRanges() {
         var opened = stream.opened().ranges();
         var added = opened.subList(ranges.size(), opened.size());
@@ -90,7 +93,7 @@ final class ResumableStream implements AutoCloseable {
         }
     }
 
-    /** Whether an offset is not before the next one of its range. A batch can begin earlier. */
+    /** Whether an offset is still to be read in its range. A batch can begin before the next expected offset. */
     boolean awaits(int range, long offset) {
         return offset >= next[range];
     }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** How far the node has got with a search. One that follows new records has no progress bar. Used by one thread. */
+/** The progress of a search on the node. A search that follows new records has no progress bar. Used by one thread. */
 final class SearchProgress {
 
     private static final int NAMED_MAX = 10;
@@ -43,7 +43,7 @@ final class SearchProgress {
         bar.clear();
     }
 
-    /** The stream's list grows when partitions are added. */
+    /** Tracks the ranges that the stream has appended to its list for added partitions. */
     private void addNewRanges() {
         remaining.addAll(ranges.subList(remaining.size(), ranges.size()));
     }

@@ -17,7 +17,7 @@ public final class DeletedOffsets {
     }
 
     /**
-     * Names the offsets from {@code start} to {@code end}, exclusive, if there are any.
+     * Warns of the deleted offsets from {@code start} to {@code end}, exclusive, if there are any.
      *
      * @param existing the first offset that existed when the command began
      */

@@ -22,7 +22,9 @@ public final class Window {
     /** The last search that failed. It is resumed after {@link #fill}, so that a large record is scanned only once. */
     private @Nullable Miss miss;
 
-    /** A sequence that begins nowhere from one offset of the input to another, exclusive. */
+    /**
+     * A failed search: {@code wanted} does not begin at any input offset from {@code from} to {@code until}, exclusive.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Miss(byte[] wanted, long from, long until) {}
 

@@ -82,19 +82,25 @@ final class Commits {
         ended = true;
     }
 
-    /** The offset at which an assigned partition starts is to be committed. */
+    /** Schedules a commit of the offset at which an assigned partition starts. */
     synchronized void startsAt(TopicPartition partition, long offset) {
         ready.putIfAbsent(partition, new OffsetAndMetadata(offset));
     }
 
-    /** A record was written. Its leader epoch tells the cluster whether a recovery has come before the commit. */
+    /**
+     * Notes that a record was written. Its leader epoch is committed with the offset, so that the cluster can detect a
+     * recovery between the read and the commit.
+     */
     synchronized void written(TopicPartition partition, long offset, Optional<Integer> leaderEpoch, int bytes) {
         pending.add(new Position(
                 partition, new OffsetAndMetadata(offset + 1, leaderEpoch, ""), revocations(partition), bytes));
         settle();
     }
 
-    /** All records written so far have reached standard output, where the reader has yet to take the last bytes. */
+    /**
+     * Notes that all records written so far have reached standard output, and that the reader has not yet taken the
+     * last {@code unreadBytes} of them.
+     */
     synchronized void flushed(int unreadBytes) {
         if (!manual) {
             acknowledged = pending.size();

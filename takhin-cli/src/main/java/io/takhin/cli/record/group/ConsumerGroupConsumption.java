@@ -60,14 +60,14 @@ public final class ConsumerGroupConsumption {
     private final LongSupplier clock;
     private final FirstPositions positions = new FirstPositions();
 
-    /** The records that {@link #output} is writing, and how many of them {@link #commits} has. */
+    /** The records that {@link #output} is writing, and how many of them were passed to {@link #commits}. */
     private List<ConsumerRecord<byte[], byte[]>> writing = List.of();
 
     private int counted;
 
     /**
-     * Where a partition begins if it has no committed offset, or loses it. Ends are taken before the join, which can be
-     * slow.
+     * The offset at which a partition starts if it has no committed offset, or loses it. End offsets are looked up
+     * before joining the group, which can be slow.
      */
     private final Map<TopicPartition, Long> starts = new HashMap<>();
 
@@ -141,7 +141,7 @@ public final class ConsumerGroupConsumption {
         }
     }
 
-    /** Revokes all partitions, which makes the last commit. */
+    /** Leaves the group. That revokes all partitions, which triggers the last commit. */
     private static void leave(Consumer<?, ?> consumer, PinnedTopics topics, TimeLimit limit) {
         topics.hurry(limit);
         KafkaClients.leave(() -> consumer.close(CloseOptions.timeout(limit.forLeaving(CLOSE_TIMEOUT))));
@@ -219,7 +219,7 @@ public final class ConsumerGroupConsumption {
                 gaps.ended(consumer);
                 finish(consumer, startNs);
                 topics.look();
-                warnOfRest(consumer);
+                warnOfUnreadRecords(consumer);
                 deleted.requireNoneMissed();
                 return;
             }
@@ -235,7 +235,7 @@ public final class ConsumerGroupConsumption {
     }
 
     /** Warns if the run ends before the requested count or end offsets are reached. */
-    private void warnOfRest(Consumer<?, ?> consumer) {
+    private void warnOfUnreadRecords(Consumer<?, ?> consumer) {
         if (count >= request.countMax().orElse(Long.MAX_VALUE) || (pipe != null && pipe.isClosed())) {
             return;
         }
@@ -250,7 +250,10 @@ public final class ConsumerGroupConsumption {
         }
     }
 
-    /** Those of topics without any offset. A partition that was added to another topic is read from its start. */
+    /**
+     * The partitions of the topics without any committed offset. A partition that was added to a topic with committed
+     * offsets is read from its start.
+     */
     private static Set<TopicPartition> ofUnreadTopics(Consumer<?, ?> consumer, List<TopicPartition> partitions) {
         var committed = consumer.committed(Set.copyOf(partitions));
         var read = partitions.stream()
@@ -262,7 +265,10 @@ public final class ConsumerGroupConsumption {
                 .collect(Collectors.toSet());
     }
 
-    /** Commits the ends of partitions without an offset; otherwise their next owner would start at a later end. */
+    /**
+     * Starts partitions without a committed offset at their end offset, and commits it; otherwise their next owner
+     * would start at a later end.
+     */
     private void startAtEnd(Consumer<?, ?> consumer, Collection<TopicPartition> assigned) {
         var committed = consumer.committed(Set.copyOf(assigned));
         committed.forEach((partition, offset) -> {
@@ -306,7 +312,7 @@ public final class ConsumerGroupConsumption {
         }
     }
 
-    /** One step of waiting for the reader. */
+    /** Keeps the group membership during one step of waiting for the reader, by polling with all partitions paused. */
     private void stayMember(Consumer<?, ?> consumer, long startNs) {
         limit.waitingForReader(clock.getAsLong() - startNs);
         topics.watch();
@@ -318,8 +324,8 @@ public final class ConsumerGroupConsumption {
     }
 
     /**
-     * A rebalance revokes all partitions, and their next owners continue at the committed offsets. So the records in
-     * the pipe and those of one write are repeated.
+     * Stops the output at a rebalance. A rebalance revokes all partitions, and their next owners resume at the
+     * committed offsets. So the records in the pipe and those of the write in progress are delivered again.
      */
     private void cutOutput() {
         int begun = output.cut();
@@ -361,7 +367,8 @@ public final class ConsumerGroupConsumption {
                     ErrorCode.DEADLINE,
                     "consumer group " + request.group() + " assigned no partitions within " + Text.duration(JOIN_MAX));
         }
-        // A group waits for members that have died before it assigns their partitions again.
+        // Time without an assignment does not count as idle: a group waits for dead members before it reassigns their
+        // partitions.
         boolean idle = request.idle().isPresent()
                 && joined
                 && nowNs - lastNs > request.idle().get().toNanos()
@@ -369,7 +376,10 @@ public final class ConsumerGroupConsumption {
         return idle || (request.manual() && commits.isEnded()) || (request.toEnd() && atEnd(consumer, partitions));
     }
 
-    /** A partition without a leader delivers no records either. */
+    /**
+     * Whether all assigned partitions are read to their end. An empty poll does not prove it, because a partition
+     * without a leader delivers no records either.
+     */
     private static boolean hasReadAll(Consumer<?, ?> consumer) {
         return consumer.endOffsets(consumer.assignment()).entrySet().stream()
                 .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
@@ -381,7 +391,8 @@ public final class ConsumerGroupConsumption {
             return assigned.stream()
                     .allMatch(partition -> consumer.position(partition) >= ends.getOrDefault(partition, 0L));
         }
-        // Other members read everything: the group is at the end once they have committed it.
+        // All partitions are assigned to other members: the group is at the end once they have committed the end
+        // offsets.
         var committed = consumer.committed(Set.copyOf(partitions));
         return partitions.stream().allMatch(partition -> {
             var offset = committed.get(partition);

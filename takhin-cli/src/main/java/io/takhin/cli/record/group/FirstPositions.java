@@ -11,9 +11,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Kafka's consumer notices that a recovery has shortened a log only once it has read a record from it, which gives it a
- * leader epoch. The cluster lowers the committed offset, though, so that is read again when the first records arrive.
- * Used by one thread.
+ * Checks the first records of each newly assigned partition against its committed offset. Kafka's consumer notices that
+ * a recovery has truncated a log only after it has read a record, which gives it a leader epoch. But the cluster lowers
+ * the committed offset in a recovery, so that offset is fetched again when the first records arrive. Used by one
+ * thread.
  */
 final class FirstPositions {
 

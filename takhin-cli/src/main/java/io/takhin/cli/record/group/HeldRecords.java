@@ -45,8 +45,9 @@ final class HeldRecords {
     List<ConsumerRecord<byte[], byte[]>> next(long countMax) {
         if (held.isEmpty()) {
             poll();
-            // Kafka's client fetches twice if a response crosses a poll. It neither returns nor renews the second one
-            // while others are held, so those locks may have expired. A renewal drops such records.
+            // Kafka's client sends a second fetch if a response races with a poll. While other records are held, it
+            // neither returns the records of that fetch nor renews their locks, which may therefore have expired. A
+            // renewal drops such records.
             if (renewed && !held.isEmpty()) {
                 var _ = renew();
                 renewed = false;
@@ -85,8 +86,8 @@ final class HeldRecords {
     }
 
     /**
-     * Acknowledges those of some records that are still held, and waits until that is stored. Returns whether it is for
-     * all.
+     * Acknowledges the given records that are still held, and waits until the acknowledgements are stored. Returns
+     * whether all given records were acknowledged.
      */
     boolean acknowledge(List<ConsumerRecord<byte[], byte[]>> records, AcknowledgeType type) {
         var own = records.stream()

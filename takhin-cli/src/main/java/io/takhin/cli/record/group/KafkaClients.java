@@ -57,7 +57,7 @@ final class KafkaClients {
         configs.put("group.id", request.group());
         configs.put("client.id", "takhin");
         configs.put("enable.auto.commit", false);
-        // Also with --from end, because this applies to a committed offset that retention has passed.
+        // Even with --from end, because this setting also applies when retention has deleted the committed offset.
         configs.put("auto.offset.reset", "earliest");
         configs.put("isolation.level", request.readCommitted() ? "read_committed" : "read_uncommitted");
         configs.put("allow.auto.create.topics", false);

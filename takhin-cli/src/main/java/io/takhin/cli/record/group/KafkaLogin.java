@@ -52,7 +52,7 @@ public final class KafkaLogin {
             configs.put("sasl.mechanism", "OAUTHBEARER");
             configs.put("sasl.jaas.config", MODULE + " required;");
             configs.put("sasl.login.callback.handler.class", TokenSource.class);
-            // Here a failure has its own error; Kafka's client would hide it.
+            // Get a token up front, so that a failure is reported with its own error. Kafka's client would hide it.
             var _ = tokens.get();
             configs.put(TokenSource.TOKEN, tokens);
         }

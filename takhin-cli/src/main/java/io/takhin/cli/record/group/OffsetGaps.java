@@ -26,7 +26,7 @@ final class OffsetGaps {
         this.deleted = deleted;
     }
 
-    /** Sets the offsets that exist when a read with an end begins. */
+    /** Sets the log start and end offsets at the beginning of a read that stops at the end offsets. */
     void pin(Map<TopicPartition, Long> logStarts, Map<TopicPartition, Long> logEnds) {
         starts = logStarts;
         ends = logEnds;
@@ -66,7 +66,8 @@ final class OffsetGaps {
             try {
                 reached.put(partition, consumer.position(partition, Duration.ZERO));
             } catch (TimeoutException e) {
-                // Nothing was committed beyond a gap here, so the next run reports it.
+                // The position is unknown. Nothing was committed beyond a gap in this partition, so the next run
+                // reports the gap.
             }
         }
         check(consumer, reached);

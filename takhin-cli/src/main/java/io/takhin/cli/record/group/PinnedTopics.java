@@ -33,7 +33,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  */
 final class PinnedTopics implements AutoCloseable {
 
-    /** Spares a fast reader a second check for each poll. A deletion within it is still reported, by the next check. */
+    /**
+     * The minimum time from the last check of the topic ids to the check before a commit, which spares a fast reader a
+     * second check for each poll. A deletion within this time is reported by the next check.
+     */
     private static final long INTERVAL_NS = Duration.ofMillis(100).toNanos();
 
     private static final long IDLE_INTERVAL_NS = Duration.ofSeconds(5).toNanos();
@@ -52,8 +55,8 @@ final class PinnedTopics implements AutoCloseable {
     /**
      * Pins each topic that exists.
      *
-     * @param currentIds returns the id of a topic by a linearizable read, which decides if a node reports another one,
-     *     because its metadata may lag
+     * @param currentIds returns the id of a topic by a linearizable read. It is consulted when a node reports a
+     *     different id, because that node's metadata may lag
      */
     PinnedTopics(ConsumerGroupRequest request, Function<String, Optional<TopicId>> currentIds) {
         this.currentIds = currentIds;
@@ -127,7 +130,7 @@ final class PinnedTopics implements AutoCloseable {
         try {
             check(IDLE_TIMEOUT);
         } catch (RetriableException e) {
-            // A member without records outlasts an outage.
+            // An idle member must survive an outage, so a failed check is ignored.
         }
         requireNotDeleted();
     }

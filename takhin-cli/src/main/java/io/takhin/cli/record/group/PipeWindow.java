@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Keeps about as much in a pipe as its reader takes in 100 ms, because a rebalance repeats what is unread. It begins
- * with one record, and at most doubles, as in TCP's slow start. Used by one thread.
+ * Limits the unread bytes in a pipe to about what its reader takes in 100 ms, because unread records are delivered
+ * again after a rebalance. The window begins with one record, and at most doubles in each step, as in TCP's slow start.
+ * Used by one thread.
  */
 final class PipeWindow {
     private static final Duration SPAN = Duration.ofMillis(100);
@@ -14,7 +15,7 @@ final class PipeWindow {
     private final OutputPipe pipe;
     private long sizeBytes = 1;
 
-    /** What was written since the pipe was last seen empty, and when that was. */
+    /** The bytes written since the pipe was last seen empty, which was at {@code emptyNs}. */
     private long usedBytes;
 
     private long emptyNs = System.nanoTime();

@@ -40,7 +40,10 @@ final class RecordOutput implements AutoCloseable {
             Thread.ofPlatform().daemon().name("takhin-output").factory());
     private Future<?> writing = CompletableFuture.completedFuture(null);
 
-    /** How many records of the list have been taken for a write, and how many may be. Guarded by {@code this}. */
+    /**
+     * How many records of the current list have been taken for writing; {@code takenMax} is the limit. Guarded by
+     * {@code this}.
+     */
     private int taken;
 
     private int takenMax;
@@ -112,19 +115,19 @@ final class RecordOutput implements AutoCloseable {
         written = count;
     }
 
-    /** The number of those records that have reached the stream. */
+    /** The number of records of the current list that have reached the stream. */
     int written() {
         return written;
     }
 
-    /** The size of one of those in the stream, in bytes. */
+    /** The formatted size of the record at this index of the current list, in bytes. */
     int bytesOf(int index) {
         return sizes[index];
     }
 
     /**
-     * Says once that the first record is unread. A parent process that reads only after this one has exited would wait
-     * for ever.
+     * Warns once if the first record stays unread. A parent process that reads only after this process has exited would
+     * wait forever.
      */
     void explainFirstWait(long waitedNs) {
         if (!explained && waitedNs > TimeLimit.READER_GRACE.toNanos()) {
@@ -141,7 +144,7 @@ final class RecordOutput implements AutoCloseable {
         }
     }
 
-    /** Omits the records whose write has not begun, and returns the number of the others. */
+    /** Drops the records whose write has not begun, and returns the number of records whose write has begun. */
     synchronized int cut() {
         takenMax = taken;
         return taken;

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShareGroupConsumption {
 
-    /** Much shorter than the shortest lock. */
+    /** Much shorter than the shortest acquisition lock, so that locks are renewed in time. */
     private static final Duration WAIT_STEP = Duration.ofMillis(100);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -95,9 +95,9 @@ public final class ShareGroupConsumption {
     }
 
     /**
-     * Lets a new share group start where the request says. Members can't choose that themselves.
+     * Creates a missing share group at the start offsets of the request, because members can't choose where to start.
      *
-     * @return whether it was missing
+     * @return whether the group was missing
      * @throws TakhinException with CONFLICT if the group has another protocol
      */
     public static boolean createIfMissing(
@@ -126,7 +126,10 @@ public final class ShareGroupConsumption {
         }
     }
 
-    /** A member also gets no records while they are too far behind one that another member holds. */
+    /**
+     * Warns if the share group still lags. Other members may hold the remaining records. A member also gets no records
+     * that are too far after a record that another member holds.
+     */
     public static void warnOfRest(Invocation invocation, ConsumerGroupLag.Reply lag) {
         if (lag.total() > 0) {
             invocation.warn("share group " + lag.name() + " still lags by " + Text.count(lag.total(), "record")
@@ -152,7 +155,7 @@ public final class ShareGroupConsumption {
         try {
             client.call(AdminMethods.GROUP_SEEK, seek, timeout);
         } catch (TakhinException e) {
-            // It is refused if another member has created the group meanwhile.
+            // The seek is refused if another member has created the group meanwhile.
             if (e.error().code() != ErrorCode.REFUSED) {
                 throw e;
             }
@@ -194,7 +197,10 @@ public final class ShareGroupConsumption {
         }
     }
 
-    /** By default a share group skips the first records of added partitions, and of topics that are created again. */
+    /**
+     * Sets the group's {@code share.auto.offset.reset} to {@code earliest}, unless the group has its own value. By
+     * default a share group skips the first records of added partitions, and of topics that are created again.
+     */
     private static void startLaterPartitionsAtFirst(Invocation invocation, ConsumerGroupRequest request)
             throws InterruptedException {
         var group = new ConfigResource(ConfigResource.Type.GROUP, request.group());
@@ -224,7 +230,9 @@ public final class ShareGroupConsumption {
     }
 
     /**
-     * A record that is acquired but not printed is kept from other members, and uses up one of its delivery attempts.
+     * The number of records to acquire at a time. It defaults to 1, except for automatic acknowledgement with output to
+     * a file or device: a record that is acquired but not printed is withheld from other members, and uses up one of
+     * its delivery attempts.
      */
     private static int prefetch(Invocation invocation, ConsumerGroupRequest request) {
         int wanted = request.prefetch()
@@ -319,8 +327,8 @@ public final class ShareGroupConsumption {
     }
 
     /**
-     * Only time in which fetches are answered counts, so not that before partitions are assigned, or while the nodes
-     * are down.
+     * Whether no record has arrived for the idle time. Only time in which fetches are answered counts, which excludes
+     * the time before partitions are assigned and while the nodes are down.
      */
     private boolean isIdle() {
         if (request.idle().isEmpty()) {
@@ -345,7 +353,10 @@ public final class ShareGroupConsumption {
         return false;
     }
 
-    /** A share consumer does not show its assignment. */
+    /**
+     * The number of answered fetches, from the client's metrics. It stands in for the assignment, which a share
+     * consumer does not expose.
+     */
     private double answeredFetches() {
         return consumer.metrics().entrySet().stream()
                 .filter(metric -> metric.getKey().name().equals("fetch-total"))

@@ -17,7 +17,10 @@ final class TimeLimit {
     /** The time after the timeout in which the member can finish its step and commit. */
     private static final Duration CLUSTER_GRACE = Duration.ofSeconds(3);
 
-    /** How long the reader may take beyond the timeout of the command, or to begin without a warning. */
+    /**
+     * How long the reader of the output may take beyond the command's timeout, and how long the first record may stay
+     * unread without a warning.
+     */
     static final Duration READER_GRACE = Duration.ofSeconds(5);
 
     /** The longest wait of a member that leaves after it was interrupted. */
@@ -36,7 +39,7 @@ final class TimeLimit {
 
     private boolean expired;
 
-    /** Limits the calling thread. */
+    /** Creates the time limit for the calling thread. */
     TimeLimit(ConsumerGroupRequest request) {
         this.request = request;
     }

@@ -79,7 +79,7 @@ public final class TokenSource implements AuthenticateCallbackHandler {
         try {
             return String.valueOf(tokens.get());
         } catch (TakhinException e) {
-            // After this exception the client tries again; an unchecked one would end its thread for renewals.
+            // Kafka's client retries after an IOException; an unchecked exception would end its token renewal thread.
             throw new IOException(e.error().message(), e);
         }
     }

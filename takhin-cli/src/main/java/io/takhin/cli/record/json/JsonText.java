@@ -109,7 +109,7 @@ public final class JsonText {
         return end;
     }
 
-    /** The index of the first byte that is not one of some characters. */
+    /** The index of the first byte at or after {@code from} that is not in {@code characters}. */
     private static int skip(Window window, int from, String characters) {
         int at = from;
         while (at < window.limit() && characters.indexOf(window.bytes()[at]) >= 0) {
@@ -118,7 +118,7 @@ public final class JsonText {
         return at;
     }
 
-    /** The parser's current string as UTF-8; {@code position} is reported if it has no such form. */
+    /** The parser's current string as UTF-8. A lone surrogate is reported as a malformed record at {@code position}. */
     static byte[] string(JsonParser json, int position) throws IOException {
         var text = json.getText();
         if (RecordJson.hasLoneSurrogate(text)) {

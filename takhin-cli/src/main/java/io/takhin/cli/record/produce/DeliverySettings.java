@@ -38,7 +38,7 @@ final class DeliverySettings {
         limited = true;
     }
 
-    /** Remaining time of a wait that started then, in ns; 0 or less once it has timed out. */
+    /** Remaining time of a wait that started at {@code sinceNs}, in ns; 0 or less once it has timed out. */
     long leftNs(long sinceNs) {
         long now = System.nanoTime();
         long left = ackTimeout.toNanos() - (now - sinceNs);

@@ -52,7 +52,7 @@ final class InFlight {
 
         final PendingBatch batch;
 
-        /** The number of attempts that were not refused, and so may have written it. */
+        /** The number of attempts that were not refused, and so may have written the batch. */
         int unrefused;
 
         /** Whether an earlier batch of its partition was unacknowledged at the last attempt. */
@@ -72,7 +72,10 @@ final class InFlight {
         this.tally = tally;
     }
 
-    /** A listener for a new stream; the listeners of earlier streams can no longer end it, or the run. */
+    /**
+     * Returns the listener for a new stream. Failures that listeners of earlier streams receive no longer interrupt the
+     * stream or end the run.
+     */
     synchronized ProduceStream.Listener listen() {
         current = new Listener();
         interruption = null;
@@ -133,15 +136,18 @@ final class InFlight {
         return batches.isEmpty();
     }
 
-    /** The first batch is alone: until a partition knows the producer, it accepts any sequence number (KIP-360). */
+    /**
+     * Whether another batch may be sent to a partition. Only one batch is in flight until the first acknowledgement,
+     * because a partition accepts any sequence number from a producer that it does not know (KIP-360).
+     */
     synchronized boolean hasRoom(int partition) {
         int window = started.contains(partition) ? PER_PARTITION_MAX : 1;
         return perPartition.getOrDefault(partition, 0) < window && bytes < BYTES_MAX;
     }
 
     /**
-     * Waits until a batch is acknowledged, the stream breaks, or the timeout expires. What has happened since the last
-     * call counts, because the sender may not have seen it.
+     * Waits until a batch is acknowledged, the stream breaks, or the timeout expires. Returns at once if such an event
+     * has occurred since the last call, because the sender may have missed it.
      */
     synchronized void awaitChange(long ns) throws InterruptedException {
 
@@ -154,7 +160,7 @@ final class InFlight {
         changed = false;
     }
 
-    /** Gives up all batches; their outcome remains unknown. */
+    /** Stops waiting for all batches, and counts their outcome as unknown. */
     synchronized void abandon() {
         batches.values().forEach(sent -> tally.countUnknown(sent.batch.records()));
         batches.clear();
@@ -174,7 +180,7 @@ final class InFlight {
     }
 
     /** Ends a batch whose last attempt was refused permanently. */
-    private void giveUp(Sent sent) {
+    private void failPermanently(Sent sent) {
         remove(sent.batch);
         if (sent.unrefused > 0) {
             tally.countUnknown(sent.batch.records());
@@ -209,7 +215,7 @@ final class InFlight {
                 if (sent != null && error.applied() == Applied.NO) {
                     sent.unrefused--;
                 }
-                // An earlier stream can have brought the acknowledgement. A negative ticket stands for the whole
+                // The batch may have been acknowledged on an earlier stream. A negative ticket stands for the whole
                 // stream.
                 if (current == this && (sent != null || ticket < 0)) {
                     decide(sent, error);
@@ -223,12 +229,12 @@ final class InFlight {
                 retried = retried == null ? error : retried;
                 interrupt(error);
             } else if (sent != null && sent.follows && error.code() == ErrorCode.CONFLICT && refusal == null) {
-                // Its sequence number is out of order if the batch before it was refused, or is late.
+                // Retry: the sequence number is out of order if the preceding batch was refused, or is late.
                 interrupt(error);
             } else {
                 refusal = refusal == null ? error : refusal;
                 if (sent != null) {
-                    giveUp(sent);
+                    failPermanently(sent);
                 }
             }
         }

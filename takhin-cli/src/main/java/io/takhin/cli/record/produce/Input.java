@@ -21,7 +21,7 @@ final class Input {
     private volatile @Nullable Throwable failure;
 
     /**
-     * Creates it.
+     * Creates the input.
      *
      * @param source passes all records to the destination
      */
@@ -71,7 +71,10 @@ final class Input {
         }
     }
 
-    /** Keeps any failure, also an exhausted heap, for the command, which waits until the input is done. */
+    /**
+     * Runs a step and stores any failure, even an {@code OutOfMemoryError}, for the command's thread, which waits until
+     * the input is done.
+     */
     private void attempt(Step step) {
         try {
             step.run();

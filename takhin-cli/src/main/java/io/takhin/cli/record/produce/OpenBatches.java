@@ -27,7 +27,10 @@ final class OpenBatches {
     private final Outlet outlet;
     private int partitions;
     private final int bytesMax;
-    /** Only partitions with records have one, because each holds as much memory as its largest batch. */
+    /**
+     * The builders by partition. Only partitions with records have one, because each holds as much memory as its
+     * largest batch.
+     */
     private @Nullable BatchBuilder[] builders;
 
     private int[] sequences;

@@ -28,7 +28,7 @@ final class RecordAccumulator {
     private static final int QUEUE_BATCHES = 16;
     private static final int TOPICS_MAX = 100;
 
-    /** In open batches of all topics. */
+    /** Maximum total size of the open batches of all topics. */
     private static final long OPEN_BYTES_MAX = 32L << 20;
 
     /**
@@ -146,7 +146,7 @@ final class RecordAccumulator {
         return stopped;
     }
 
-    /** Finishes open batches and queues them, unless the reader holds the lock. */
+    /** Finishes the open batches and returns them. Returns none if the reader holds the lock, or batches are queued. */
     List<PendingBatch> takeOpen() throws InterruptedException {
         if (!lock.tryLock()) {
             return List.of();
@@ -203,7 +203,7 @@ final class RecordAccumulator {
         var writer = new TopicWriter(client, name, delivery, tally);
         writers.add(writer);
         var batches = new OpenBatches(writer, name, delivery, this::put);
-        // Each topic may use less memory from now on.
+        // The memory limit is divided among the topics, so the new topic lowers the share of the others.
         finishAll();
         topics.put(name, batches);
         return batches;

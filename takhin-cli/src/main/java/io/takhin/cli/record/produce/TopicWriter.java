@@ -100,7 +100,7 @@ final class TopicWriter implements AutoCloseable {
         return inFlight.isEmpty();
     }
 
-    /** Waits for batches in flight for a limited time, then gives them up. */
+    /** Waits for batches in flight for a limited time, then counts the outcome of the remaining ones as unknown. */
     void settle(Duration time) throws InterruptedException {
         long endNs = System.nanoTime() + time.toNanos();
         for (long leftNs = time.toNanos(); leftNs > 0 && !inFlight.isEmpty(); leftNs = endNs - System.nanoTime()) {
@@ -112,7 +112,7 @@ final class TopicWriter implements AutoCloseable {
         inFlight.abandon();
     }
 
-    /** Closes the stream and gives up the batches in flight. */
+    /** Closes the stream and stops waiting for the batches in flight. */
     @Override
     public void close() {
         disconnect();

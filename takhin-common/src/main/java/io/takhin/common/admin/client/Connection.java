@@ -48,7 +48,10 @@ final class Connection implements AutoCloseable {
     private final Transport transport;
     private final SocketInput in;
 
-    /** The address, not the name: a listener without authentication accepts only configured names. */
+    /**
+     * The value of the Host header. For TCP it is the IP address, not the host name, because a listener without
+     * authentication accepts only configured names.
+     */
     private final String host;
 
     private final @Nullable Supplier<String> tokens;
@@ -122,7 +125,7 @@ final class Connection implements AutoCloseable {
                     && tokens != null
                     && !tokens.get().equals(token);
         } catch (TakhinException e) {
-            // The next attempt reports that.
+            // The next attempt reports the failure to get a token.
             return true;
         }
     }

@@ -41,7 +41,7 @@ final class Connector implements AutoCloseable {
     /** Starts a round over the endpoints. */
     Round round(Deadline deadline) {
         if (login.tokens() != null && !endpoints.getFirst().isLocal()) {
-            // Getting a token may take longer than an endpoint has to answer.
+            // Get the token before the round, because that may take longer than the timeout for one endpoint.
             var _ = login.tokens().get();
         }
         return new Round(deadline, preferred);
@@ -97,8 +97,9 @@ final class Connector implements AutoCloseable {
     }
 
     /**
-     * The error of an open stream. The next stream starts with another endpoint. If there is one, a failed disk is an
-     * error that can be retried. So is an expired token that was renewed.
+     * Handles the failure of an open stream, and returns the exception to throw. The next stream starts with the next
+     * endpoint. A failed disk is retryable if there is another endpoint, and an expired token is retryable if it was
+     * renewed.
      */
     TakhinException failed(Connection connection, AdminError error) {
         preferred = (endpoints.indexOf(connection.endpoint()) + 1) % endpoints.size();

@@ -29,13 +29,17 @@ public interface ConsumeStream extends AutoCloseable {
     }
 
     /**
-     * In a stream for a backup, what the log of the last frame lacked. Each read begins with a frame without batches.
+     * In a stream for a backup, the tombstones and transaction markers that the log of the last frame no longer had
+     * when it was read. Each read of a log begins with a frame without batches.
      */
     default Expirations expirations() {
         return Expirations.NONE;
     }
 
-    /** The offsets that were deleted ahead of the stream, if the last frame, which has no batches, stands for them. */
+    /**
+     * The offsets that were deleted before the stream reached them, if the last frame reports such a gap. That frame
+     * has no batches.
+     */
     default Optional<ConsumeMessage.Deleted> deleted() {
         return Optional.empty();
     }

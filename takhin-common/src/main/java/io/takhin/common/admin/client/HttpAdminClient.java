@@ -86,7 +86,7 @@ public final class HttpAdminClient implements AdminClient {
                 var response = connection.receive(deadline);
                 var reply = response.ok() ? response.bytes() : null;
                 var error = response.ok() ? null : response.error();
-                done = response.keepAlive() && !response.noLeader(); // a retry then looks for a ready node
+                done = response.keepAlive() && !response.noLeader(); // so that a retry looks for a ready node
                 if (reply != null) {
                     return RecordJson.read(reply, method.reply(), RecordJson.Unknown.IGNORE);
                 }
@@ -176,7 +176,7 @@ public final class HttpAdminClient implements AdminClient {
     static TakhinException unreachable(String message) {
         var error = AdminError.of(ErrorCode.UNREACHABLE, message);
         return new TakhinException(
-                message.contains(Connection.ADMIN_PORT_NEEDED) // then something runs there
+                message.contains(Connection.ADMIN_PORT_NEEDED) // a server is running, so no hint
                         ? error
                         : error.withHint("start the daemon with: systemctl start takhin; or one for a trial with:"
                                 + " takhin serve --dev"));

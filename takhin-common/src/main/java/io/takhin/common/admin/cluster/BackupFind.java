@@ -11,10 +11,10 @@ public final class BackupFind {
 
     @Doc("The records to look for in the continuous backup.")
     public record Request(
-            @Doc("Offsets that a recovery gives up.") List<Offsets> offsets,
+            @Doc("Offsets that a recovery discards.") List<Offsets> offsets,
 
-            @Doc("Whether to use the last restore point before the latest recovery, and to add what that has given up."
-                    + " Otherwise the newest one is used, which needs no quorum.")
+            @Doc("Whether to use the last restore point before the latest recovery, and to add what that recovery"
+                    + " has discarded. Otherwise the newest one is used, which needs no quorum.")
             boolean recovered) {}
 
     @Doc("Consecutive offsets of a partition.")
@@ -26,7 +26,7 @@ public final class BackupFind {
             @Doc("The end offset, exclusive; absent for all later ones.") @Nullable
             Long end) {}
 
-    @Doc("What a restore point has of the records that a recovery gives up.")
+    @Doc("What a restore point has of the records that a recovery discards.")
     public record Reply(
             @Doc("Where the backup is; empty if the node has no backup.url.")
             String url,
@@ -39,7 +39,7 @@ public final class BackupFind {
 
             @Doc("The topics of which it has such records.") List<Topic> topics) {
 
-        /** That of a node without a backup. */
+        /** The reply of a node without a backup. */
         public static final Reply NONE = new Reply("", 0, List.of(), List.of());
     }
 

@@ -37,7 +37,7 @@ public record ClusterInfo(
         configs = List.copyOf(configs);
     }
 
-    /** The same without a leader. */
+    /** A copy without a leader. */
     public ClusterInfo leaderless() {
         return new ClusterInfo(
                 clusterId,

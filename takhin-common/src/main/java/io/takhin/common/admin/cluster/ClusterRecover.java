@@ -38,8 +38,8 @@ public final class ClusterRecover {
             @Doc("What it does or waits for; empty if nothing.")
             String step,
 
-            @Doc("What is left to give up; it lists partitions only in the state planned. In the state withdrawn,"
-                    + " what was already given up.")
+            @Doc("What is left to discard; it lists partitions only in the state planned. In the state withdrawn,"
+                    + " what was already discarded.")
             Plan plan,
 
             @Doc("Up to 1,000 partitions without an intact replica, for cluster.recover-partition.")
@@ -51,7 +51,7 @@ public final class ClusterRecover {
             @Doc("Whether any recovery has yet to be acknowledged.")
             boolean unacknowledged) {}
 
-    @Doc("What a recovery gives up.")
+    @Doc("What a recovery discards.")
     public record Plan(
             @Doc("The ids of the nodes that answer and continue.")
             List<String> survivors,
@@ -68,19 +68,20 @@ public final class ClusterRecover {
         /** The plan of a cluster that has lost nothing. */
         public static final Plan NONE = new Plan(List.of(), List.of(), null, List.of());
 
-        /** Whether it names an earlier copy of a partition. */
+        /** Whether the plan lists an earlier copy of a partition. */
         public boolean hasCopies() {
             return groups.stream().flatMap(group -> group.partitions.stream()).anyMatch(end -> !end.copies.isEmpty());
         }
 
-        /** Whether it gives up anything. */
+        /** Whether the plan may discard data, because it recovers the metadata group or abandons a data group. */
         public boolean loses() {
             return metadata != null || !groups.isEmpty();
         }
 
         /**
-         * Whether it gives up no Raft group that another plan keeps, and continues each from the same node as that,
-         * with no more damaged replicas.
+         * Whether this plan loses no more than an accepted one. It must recover only Raft groups that the accepted plan
+         * recovers too. Each data group for which the accepted plan names a node must continue from that node, with no
+         * more damaged replicas.
          */
         public boolean keepsAllOf(Plan accepted) {
             return (metadata == null || accepted.metadata != null)
@@ -142,7 +143,7 @@ public final class ClusterRecover {
             @Doc("The topic's name.") String topic,
             @Doc("Its number.") int partition) {
 
-        /** The maximum number in a reply. */
+        /** The maximum number of damaged partitions in a reply. */
         public static final int LISTED_MAX = 1000;
     }
 }

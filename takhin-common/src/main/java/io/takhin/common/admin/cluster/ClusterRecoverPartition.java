@@ -30,7 +30,7 @@ public final class ClusterRecoverPartition {
             @Doc("Whether this was a dry run.") boolean dryRun,
             @Doc("The topic's name.") String topic,
             @Doc("The partition's number.") int partition,
-            @Doc("What is given up.") Loss loss,
+            @Doc("What is discarded.") Loss loss,
 
             @Doc("The ids of the nodes with a replica that did not answer; they may have the lost records.")
             List<String> unreachable) {
@@ -41,7 +41,7 @@ public final class ClusterRecoverPartition {
         }
     }
 
-    @Doc("What the recovery of a partition gives up.")
+    @Doc("What the recovery of a partition discards.")
     public record Loss(
             @Doc("The number of offsets without a valid batch. In a compacted topic, not all of them had a record.")
             long lostOffsets,
@@ -52,7 +52,7 @@ public final class ClusterRecoverPartition {
             @Doc("The number of offsets whose batches are kept because of their own CRC, which omits the offset.")
             long unverifiedOffsets,
 
-            @Doc("The number of transactions whose records are given up because their outcome is lost.")
+            @Doc("The number of transactions whose records are discarded because their outcome is lost.")
             int lostTransactions,
 
             @Doc("Keys that were deleted before this offset may have a value again, from another replica; 0 if none.")

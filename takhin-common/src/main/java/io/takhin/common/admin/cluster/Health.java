@@ -99,12 +99,15 @@ public record Health(
             @Doc("The topics that the message names; absent if that is unknown.") @Nullable
             List<String> topics) {
 
-        /** Whether it is of this kind. */
+        /** Whether this reason is an occurrence of the given problem. */
         public boolean is(Problem problem) {
             return code.equals(problem.code());
         }
 
-        /** Its kind; empty for one of a later release, which callers treat as an error that delays restarts. */
+        /**
+         * The kind of problem; empty for a code from a later release, which callers treat as an error that delays
+         * restarts.
+         */
         public Optional<Problem> problem() {
             return Problem.of(code);
         }
@@ -114,7 +117,7 @@ public record Health(
             return problem().filter(Problem::isWarning).isPresent();
         }
 
-        /** A copy with another message, which names no further topics. */
+        /** A copy with another message, which must name no additional topics. */
         public Reason with(String newMessage) {
             return new Reason(code, newMessage, nextStep, topics);
         }

@@ -121,7 +121,7 @@ public enum Problem {
             Subject.PARTITION,
             Effect.DELAYS_RESTARTS,
             "The only replica of a partition is damaged, and consumers stop at the damage.",
-            "Restore the topic from a backup, or give up the damaged records with takhin recover."),
+            "Restore the topic from a backup, or discard the damaged records with takhin recover."),
     ENTRY_SKIPPED(
             Subject.PARTITION,
             Effect.DELAYS_RESTARTS,
@@ -143,7 +143,7 @@ public enum Problem {
     RECORDS_LOST(
             Subject.PARTITION,
             Effect.WARNING,
-            "A recovery has given up the damaged records of a partition.",
+            "A recovery has discarded the damaged records of a partition.",
             "Restore them from a backup if they are needed, then run takhin health --acknowledge against that node."),
     REPLICA_REPAIRED(
             Subject.PARTITION,
@@ -167,17 +167,17 @@ public enum Problem {
             "Spread the nodes over three racks, and use a replication factor of at least 3."),
     STORAGE_FAILED(
             Subject.DISK,
-            Effect.GIVES_UP_LEADERSHIP,
+            Effect.REFUSES_LEADERSHIP,
             "A node has had an I/O error, and accepts no more changes.",
             "Check the disk and the node's log, then restart the node."),
     STORAGE_FULL(
             Subject.DISK,
-            Effect.GIVES_UP_LEADERSHIP,
+            Effect.REFUSES_LEADERSHIP,
             "A disk has less free space than its reserve, so the node refuses records.",
             "Enlarge the disk, delete topics, or shorten their retention."),
     STORAGE_STALLED(
             Subject.DISK,
-            Effect.GIVES_UP_LEADERSHIP,
+            Effect.REFUSES_LEADERSHIP,
             "A disk neither completes nor fails a write.",
             "Check the disk; stop the node if it does not recover."),
     LOGS_LOST(
@@ -194,7 +194,7 @@ public enum Problem {
             Subject.CLIENT,
             Effect.DELAYS_RESTARTS,
             "A coordinator can't read a record of its state, and uses the earlier state.",
-            "Install the release that wrote it; or give up that state with takhin health --delete-unreadable"
+            "Install the release that wrote it; or discard that state with takhin health --delete-unreadable"
                     + " against that node."),
     TRANSACTION_OVERDUE(
             Subject.CLIENT,
@@ -251,7 +251,7 @@ public enum Problem {
         ERROR,
         DELAYS_RESTARTS,
         YIELDS_LEADERSHIP,
-        GIVES_UP_LEADERSHIP
+        REFUSES_LEADERSHIP
     }
 
     private final Subject subject;
@@ -291,19 +291,25 @@ public enum Problem {
         return isWarning() ? "warning" : "error";
     }
 
-    /** Whether another node must not be restarted meanwhile. A restart is the remedy for several of the others. */
+    /**
+     * Whether no other node may be restarted while this problem lasts. It is false for several problems whose remedy is
+     * a restart.
+     */
     public boolean delaysRestarts() {
         return effect.compareTo(Effect.DELAYS_RESTARTS) >= 0;
     }
 
-    /** Whether the node that has it transfers its leadership to a node without it. */
+    /** Whether a node with this problem transfers its leadership to a node without the problem. */
     public boolean yieldsLeadership() {
         return effect.compareTo(Effect.YIELDS_LEADERSHIP) >= 0;
     }
 
-    /** Whether the node that has it transfers its leadership to any node that can lead, and takes none. */
-    public boolean givesUpLeadership() {
-        return effect == Effect.GIVES_UP_LEADERSHIP;
+    /**
+     * Whether a node with this problem transfers its leadership to any node that can lead, and takes over no leadership
+     * itself.
+     */
+    public boolean refusesLeadership() {
+        return effect == Effect.REFUSES_LEADERSHIP;
     }
 
     /** What it means, in one sentence. */
@@ -316,12 +322,12 @@ public enum Problem {
         return nextStep;
     }
 
-    /** An occurrence, with a message for which it is unknown which topics it names. */
+    /** Creates an occurrence of this problem, for a message that may name any topic. */
     public Health.Reason reason(String message) {
         return new Health.Reason(code(), message, nextStep, null);
     }
 
-    /** An occurrence, with a message that names no topics but these. */
+    /** Creates an occurrence of this problem, for a message that names only the given topics. */
     public Health.Reason reason(String message, List<String> topics) {
         return new Health.Reason(code(), message, nextStep, List.copyOf(topics));
     }

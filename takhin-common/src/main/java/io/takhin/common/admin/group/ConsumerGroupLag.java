@@ -35,7 +35,7 @@ public final class ConsumerGroupLag {
             @Doc("True for a share group; otherwise absent.") @Nullable
             Boolean share) {
 
-        /** For a consumer group. */
+        /** A reply for a consumer group, as opposed to a share group. */
         public Reply(String name, String state, long total, List<Partition> partitions) {
             this(name, state, total, partitions, null);
         }

@@ -35,7 +35,7 @@ public final class ConsumerGroupSeek {
             @Doc("True if it must be a share group; a missing group is then created as one.") @Nullable
             Boolean share) {
 
-        /** For a group of any protocol; a missing one is created as a consumer group. */
+        /** A request for a group of any protocol; a missing group is created as a consumer group. */
         public Request(
                 String name,
                 List<String> topics,
@@ -58,7 +58,7 @@ public final class ConsumerGroupSeek {
             Boolean share)
             implements ChangeReport.WithKind {
 
-        /** For a consumer group. */
+        /** A reply for a consumer group, as opposed to a share group. */
         public Reply(Change change, boolean dryRun, String name, List<Moved> partitions) {
             this(change, dryRun, name, partitions, null);
         }

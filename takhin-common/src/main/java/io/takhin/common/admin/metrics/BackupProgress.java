@@ -44,14 +44,14 @@ public record BackupProgress(
         gaps = List.copyOf(gaps);
     }
 
-    /** The same some time later. */
+    /** A copy in which the restore point is older by {@code elapsedMs}. */
     public BackupProgress after(long elapsedMs) {
         long age = ageMs < 0 ? ageMs : ageMs + elapsedMs;
         return new BackupProgress(
                 node, writer, keyId, restorePointMs, age, pendingBytes, checkedMs, rehearsedMs, otherTimelines, gaps);
     }
 
-    /** The same with other gaps. */
+    /** A copy with other gaps. */
     public BackupProgress with(List<Gap> visible) {
         return new BackupProgress(
                 node,

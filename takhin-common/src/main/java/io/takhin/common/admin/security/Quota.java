@@ -22,7 +22,7 @@ public record Quota(
                 + " connection_creation_rate in connections per second.")
         Map<String, Double> limits) {
 
-    /** The name for those without their own quota. */
+    /** The name that stands for all users, client ids or addresses without their own quota. */
     public static final String OTHERS = "*";
 
     /** Copies the map. */

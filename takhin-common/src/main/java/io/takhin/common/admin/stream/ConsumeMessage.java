@@ -83,7 +83,7 @@ public sealed interface ConsumeMessage {
             @Nullable
             String topicId) {
 
-        /** Offsets of the partition as it is now. */
+        /** A range in the partition's current log, not tied to a topic id or a recovery. */
         public Range(String topic, int partition, long start, @Nullable Long end) {
             this(topic, partition, start, end, null, null);
         }

@@ -59,7 +59,7 @@ public record ConsumeRequest(
         public static final int NEWEST_MAX = 100_000;
     }
 
-    /** A new stream. */
+    /** A request for a new stream, as opposed to one that resumes another. */
     public ConsumeRequest(
             List<String> topics,
             List<Integer> partitions,

@@ -52,10 +52,10 @@ public sealed interface Frame {
      */
     record Batches(long ticket, int partition, ByteBuffer batches) implements Frame {}
 
-    /** Size of the batches in most frames of a consume stream, at most, in bytes. */
+    /** The upper bound on the size of the batches in most frames of a consume stream, in bytes. */
     int USUAL_BATCHES_BYTES = 1 << 20;
 
-    /** Memory that is allocated for a frame before its data has arrived, at most, in bytes. */
+    /** The maximum memory that is allocated for a frame before its data has arrived, in bytes. */
     int FIRST_BYTES = 16 << 10;
 
     /** Writes a frame; does not flush. */

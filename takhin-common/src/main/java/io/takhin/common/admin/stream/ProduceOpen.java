@@ -18,7 +18,7 @@ public record ProduceOpen(
         @Nullable
         String restoredTopicId) {
 
-    /** A stream of new records. */
+    /** Opens a stream of new records, as opposed to restored ones. */
     public ProduceOpen(String topic, boolean durable, @Nullable Long producerId) {
         this(topic, durable, producerId, null);
     }

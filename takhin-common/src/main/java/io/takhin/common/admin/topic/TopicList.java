@@ -18,7 +18,7 @@ public final class TopicList {
     /**
      * The topics, by name.
      *
-     * @param incomplete whether there are others
+     * @param incomplete whether there are topics that the caller may not see
      */
     @Doc("The topics, by name.")
     public record Reply(
@@ -41,7 +41,7 @@ public final class TopicList {
         /**
          * The topics of a complete list.
          *
-         * @param purpose what needs all topics, as the subject of a sentence: "a snapshot"
+         * @param purpose what needs all topics, as the subject of a sentence: "an export"
          * @throws TakhinException with UNAUTHORIZED if the caller may not see all topics
          */
         public List<TopicSummary> all(String purpose) {

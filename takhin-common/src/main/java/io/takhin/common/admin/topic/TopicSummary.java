@@ -33,7 +33,7 @@ public record TopicSummary(
         this(name, id, partitions, replicationFactor, sizeBytes, null, null, null);
     }
 
-    /** The same with the numbers of under-replicated and offline partitions, and the lowest replication factor. */
+    /** A copy with the numbers of under-replicated and offline partitions, and the lowest replication factor. */
     public TopicSummary withReplicas(int count, @Nullable Integer lowest, int offlineCount) {
         return new TopicSummary(
                 name,

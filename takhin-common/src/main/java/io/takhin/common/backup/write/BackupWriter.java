@@ -54,7 +54,10 @@ public final class BackupWriter {
     /** The maximum number of partitions in one round of uploads. Progress can only be stored between two rounds. */
     private static final int PARTITIONS_IN_TURN = 64;
 
-    /** A manifest takes time for each partition. The copy continues for at least this multiple of that time. */
+    /**
+     * Storing a manifest takes time for each partition. Between two incomplete manifests, copying continues for at
+     * least this multiple of the time that the last one took.
+     */
     private static final int COPYING_PER_MANIFEST = 20;
 
     private static final long MANIFEST_NANOS_MAX = Duration.ofSeconds(5).toNanos();
@@ -187,7 +190,7 @@ public final class BackupWriter {
         busy = false;
         for (int cuts = 1; ; cuts++) {
             var current = nextCut();
-            // Somebody waits for a restore point with a reason.
+            // A caller is waiting for a restore point with a reason, so optional uploads are skipped for it.
             if (cuts == 1 && reason.isEmpty()) {
                 renewCompacted(current);
                 // At most one outgrown partition is uploaded again per restore point, because that delays it.
@@ -248,7 +251,8 @@ public final class BackupWriter {
         var timed = new Timed(made, startedMs, Math.max(startedMs, options.clock.millis()));
         var names = made.metadata().names();
         gaps.saw(names, startedNanos);
-        // A recovery of the metadata can also take partitions from a topic.
+        // Drop the copies of partitions that no longer exist. A recovery of the metadata can also remove partitions
+        // from a topic.
         copies.keySet()
                 .retainAll(made.metadata().topics().stream()
                         .flatMap(RestorePoint::partitionsOf)
@@ -258,7 +262,7 @@ public final class BackupWriter {
             if (copy.stored().end() > extent.end()) {
                 gaps.rolledBack(extent.id());
             }
-            copy.aim(extent);
+            copy.setTarget(extent);
         }
         cut = timed;
         return timed;
@@ -376,7 +380,7 @@ public final class BackupWriter {
         var last = newest;
         boolean complete = problems.isEmpty();
         var known = complete
-                ? gaps.until(made, current.timeMs, gaps.givenUp(made, context.source))
+                ? gaps.until(made, current.timeMs, gaps.discarded(made, context.source))
                 : last == null ? List.<Gap>of() : last.gaps();
         var unfinished = new ArrayList<>(problems.subList(0, Math.min(PROBLEMS_LISTED, problems.size())));
         if (problems.size() > PROBLEMS_LISTED) {

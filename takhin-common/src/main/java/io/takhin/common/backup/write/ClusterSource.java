@@ -29,7 +29,10 @@ public interface ClusterSource {
      */
     Set<PartitionId> replacedSince(Cut cut) throws IOException;
 
-    /** The offset at which the recovery with a leader epoch has continued a log; empty if this source can't know. */
+    /**
+     * The offset at which a log resumed after the recovery that began this leader epoch; empty if this source can't
+     * determine it.
+     */
     default OptionalLong continuedAt(PartitionId partition, int leaderEpoch) throws IOException {
         return OptionalLong.empty();
     }

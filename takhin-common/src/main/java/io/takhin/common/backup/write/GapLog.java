@@ -32,7 +32,7 @@ public final class GapLog {
     /** The number of gaps that a manifest keeps. */
     private static final int GAPS_MAX = 100;
 
-    /** A deletion that was announced has taken place or failed after this time. */
+    /** After this time, an announced deletion is assumed to have either taken place or failed. */
     private static final long ANNOUNCED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The topics that were seen since the last restore point, with their names. */
@@ -80,15 +80,20 @@ public final class GapLog {
         metadataRecovered = true;
     }
 
-    /** What recoveries have given up between the last restore point and a cut. Reads the cluster without the lock. */
-    GivenUp givenUp(Cut cut, ClusterSource cluster) throws IOException {
+    /**
+     * The offsets that recoveries have discarded between the last restore point and a cut. Reads the cluster without
+     * the lock.
+     */
+    DiscardedOffsets discarded(Cut cut, ClusterSource cluster) throws IOException {
         RestorePoint last;
         boolean recovered;
         synchronized (this) {
             last = baseline;
             recovered = metadataRecovered;
         }
-        return last == null ? GivenUp.NOTHING : GivenUp.since(last, cut.metadata(), recovered, cluster);
+        return last == null
+                ? DiscardedOffsets.NOTHING
+                : DiscardedOffsets.since(last, cut.metadata(), recovered, cluster);
     }
 
     /** The reason of a restore point that is made because a topic is about to be deleted. */
@@ -120,14 +125,14 @@ public final class GapLog {
      *
      * @param timeMs the time of the cut
      */
-    synchronized List<Gap> until(Cut cut, long timeMs, GivenUp givenUp) {
+    synchronized List<Gap> until(Cut cut, long timeMs, DiscardedOffsets discarded) {
         if (baseline != null) {
-            return after(baseline, cut, timeMs, givenUp);
+            return after(baseline, cut, timeMs, discarded);
         }
         return lastKey == null ? List.of() : List.of(new Gap("", lastKey.timeMs(), timeMs, 0, Gap.Cause.UNKNOWN));
     }
 
-    private List<Gap> after(RestorePoint last, Cut cut, long timeMs, GivenUp givenUp) {
+    private List<Gap> after(RestorePoint last, Cut cut, long timeMs, DiscardedOffsets discarded) {
         var names = cut.metadata().names();
         long sinceMs = last.key().timeMs();
         var found = new TreeMap<String, Gap>();
@@ -138,7 +143,8 @@ public final class GapLog {
         for (var extent : cut.extents()) {
             long records = extent.start() - Math.max(last.partition(extent.id()).start(), last.stableEnd(extent.id()));
             var topic = Objects.requireNonNull(names.get(extent.topic()));
-            // A copy begins at the first offset of its original, so it never had the earlier ones.
+            // A mirrored or restored topic begins at the first offset of its source, so it never had the earlier
+            // offsets.
             boolean begunAsCopy = last.partition(extent.id()).end() == 0 && copied.contains(topic);
             if (records > 0 && !begunAsCopy) {
                 found.merge(topic, new Gap(topic, sinceMs, timeMs, records, Gap.Cause.TRIMMED), GapLog::joined);
@@ -158,7 +164,8 @@ public final class GapLog {
         found.values().removeIf(gap -> gap.cause() == Gap.Cause.TRIMMED && Gap.isExpectedIn(gap.topic()));
         var gaps = new ArrayList<Gap>();
         for (var gap : last.gaps()) {
-            // A topic whose retention is shorter than the interval has one growing gap, and displaces no others.
+            // Merge consecutive gaps, so that a topic whose retention is shorter than the backup interval has one
+            // growing gap and does not displace other gaps.
             var next = found.get(gap.topic());
             if (gap.untilMs() == sinceMs
                     && gap.cause() == Gap.Cause.TRIMMED
@@ -170,7 +177,7 @@ public final class GapLog {
             }
         }
         gaps.addAll(found.values());
-        gaps.addAll(lost(last, timeMs, givenUp));
+        gaps.addAll(lost(last, timeMs, discarded));
         return gaps.subList(Math.max(0, gaps.size() - GAPS_MAX), gaps.size());
     }
 
@@ -178,13 +185,13 @@ public final class GapLog {
      * The gaps for records that the last restore point has and the cluster has lost. Those of internal topics come
      * first, because only the last gaps are shown.
      */
-    private List<Gap> lost(RestorePoint last, long timeMs, GivenUp givenUp) {
+    private List<Gap> lost(RestorePoint last, long timeMs, DiscardedOffsets discarded) {
         var counts = new HashMap<TopicId, Long>();
-        givenUp.offsets().forEach((id, count) -> counts.merge(id.topicId(), count, Long::sum));
+        discarded.offsets().forEach((id, count) -> counts.merge(id.topicId(), count, Long::sum));
         counts.values().removeIf(count -> count == 0);
-        givenUp.unknown().forEach(topic -> counts.putIfAbsent(topic, 0L));
+        discarded.unknown().forEach(topic -> counts.putIfAbsent(topic, 0L));
         rolledBack.stream()
-                .filter(id -> !givenUp.offsets().containsKey(id))
+                .filter(id -> !discarded.offsets().containsKey(id))
                 .forEach(id -> counts.putIfAbsent(id.topicId(), 0L));
         return last.metadata().topics().stream()
                 .flatMap(topic -> Stream.ofNullable(counts.get(TopicId.parse(topic.id())))

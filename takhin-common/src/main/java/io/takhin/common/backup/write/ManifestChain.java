@@ -40,7 +40,7 @@ final class ManifestChain {
     private long bytesLeft;
 
     /**
-     * Creates it without manifests.
+     * Creates an empty chain.
      *
      * @param ageMax the maximum time that a chain spans. A chain can only expire as a whole
      */
@@ -67,7 +67,7 @@ final class ManifestChain {
         return found;
     }
 
-    /** Stores the next manifest, whose restore point {@code withKey} creates. */
+    /** Stores the next manifest. {@code withKey} creates its restore point from its key. */
     RestorePoint append(long timeMs, boolean complete, Function<ManifestKey, RestorePoint> withKey) throws IOException {
         boolean intact = last == null || isStored(last);
         lost |= !intact;

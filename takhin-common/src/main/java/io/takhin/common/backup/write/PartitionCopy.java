@@ -47,8 +47,8 @@ final class PartitionCopy {
     private Expirations expirations = Expirations.unknown(0);
 
     /**
-     * Whether the copy has not been valid for a cut since it was begun. Only then does it hold the log's expirations:
-     * otherwise nothing would ever expire under a continuous backup.
+     * Whether the copy has not been valid for any cut since it was begun. Only then does it keep the log's tombstones
+     * and markers from expiring: otherwise nothing would ever expire under a continuous backup.
      */
     private boolean initial;
 
@@ -81,7 +81,7 @@ final class PartitionCopy {
      * Sets the offsets to reach for a new cut, and drops objects before the log's start offset. Discards the copy if
      * the log's start or end offset is lower than the copy's, because the log must then have been replaced.
      */
-    void aim(Cut.Extent extent) {
+    void setTarget(Cut.Extent extent) {
         initial &= holes || stored.end() < target.end();
         boolean mayBeMixed = unproven && extent.dataGroup() != target.dataGroup();
         unproven = false;
@@ -102,7 +102,10 @@ final class PartitionCopy {
         return target.compacted() && stored.recordBytes() > Math.max(OUTGROWN_BYTES, 2 * target.sizeBytes());
     }
 
-    /** Whether the copy has records of a compacted log, and not just as many bytes as the log. */
+    /**
+     * Whether the copy may contain values that compaction has removed: the log is compacted, and the copy is not empty
+     * and does not match the log in end offset and size.
+     */
     boolean mayHaveRemovedValues() {
         return target.compacted()
                 && stored.recordBytes() > 0
@@ -189,7 +192,7 @@ final class PartitionCopy {
             }
             return;
         }
-        // A read without gaps lacks nothing, whatever has expired after it.
+        // A read without gaps is complete, even if tombstones or markers have expired after it.
         expirations = joined.orElse(Expirations.unknown(0));
         unproven |= !continues && stored.end() > stored.start();
         verifiedGroup = target.dataGroup();

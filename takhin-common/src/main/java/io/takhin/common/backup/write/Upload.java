@@ -38,7 +38,7 @@ public record Upload(
      * @param previous the checksum of the log's batch with the offset before {@code from}; null if it was removed or
      *     rewritten
      * @param holes whether records were missing in the log, because they were compacted or deleted
-     * @param expirations what the log lacked when it was read
+     * @param expirations the tombstones and transaction markers that the log no longer had when it was read
      * @param problem why the log can't be read now; null if it was
      */
     public record Result(
@@ -81,7 +81,8 @@ public record Upload(
      *     most {@link #OBJECT_BYTES}, or a single one
      * @param exhausted whether the log has no further batches before {@code to}
      * @param previous see {@link Result#previous}
-     * @param expirations those of every read; an object must end where they change
+     * @param expirations the expirations that all reads of these batches have in common; an object must end where they
+     *     change
      */
     public Result store(
             BackupStore store,

@@ -42,7 +42,7 @@ class GapLogTest {
         // When: the log is longer than before
         var extent = new Cut.Extent(ORDERS, 0, 0, 30, 30, 1, 1, false);
         var cut = new Cut("c", metadata(recoveryEpoch), 3, 0, List.of(extent), List.of());
-        var gaps = log.until(cut, 9, log.givenUp(cut, new WithoutEpochs(cut)));
+        var gaps = log.until(cut, 9, log.discarded(cut, new WithoutEpochs(cut)));
 
         // Then
         assertEquals(gap ? List.of(new Gap("orders", 5, 9, 0, Gap.Cause.ROLLED_BACK)) : List.of(), gaps);

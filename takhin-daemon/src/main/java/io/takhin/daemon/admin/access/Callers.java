@@ -18,7 +18,9 @@ public record Callers(AdminSecurity security) {
 
     private static final String BEARER = "Bearer ";
 
-    /** A token with a new key waits for the identity provider. */
+    /**
+     * How long to wait for verification. A token with an unknown signing key waits for the identity provider's keys.
+     */
     private static final Duration VERIFICATION_MAX = Duration.ofSeconds(30);
 
     /**
@@ -36,7 +38,7 @@ public record Callers(AdminSecurity security) {
                     new Caller(Acl.USER + "local:" + peer.localUser(), peer.address(), true));
         }
         if (!security.access().known()) {
-            // Tokens can't be checked yet. A valid one must not be rejected.
+            // Tokens can't be checked yet. The client counts as anonymous, so that a valid token is not rejected.
             return new Permits(
                     security.access(), security.anonymous(), new Caller(Caller.ANONYMOUS, peer.address(), false));
         }

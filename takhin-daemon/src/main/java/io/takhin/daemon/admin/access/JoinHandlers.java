@@ -108,7 +108,7 @@ public record JoinHandlers(Backend backend, AdminSecurity security, Set<Integer>
             // A token can be used only once, so of two concurrent requests only one passes.
             call.change(backend.changeSecurity(new UseJoinToken(request.token()), call.options(false)));
         }
-        // A node with the key repeats its request while it waits.
+        // A node with the cluster's key repeats its request while it waits, so only one addition runs for it at a time.
         if (adding.add(request.nodeId()) || !hasKey) {
             Thread.ofVirtual().name("takhin-join-" + request.nodeId()).start(() -> add(request));
         }
@@ -183,7 +183,10 @@ public record JoinHandlers(Backend backend, AdminSecurity security, Set<Integer>
         }
     }
 
-    /** Nodes often start together, and there is one membership change at a time. */
+    /**
+     * Adds a node, and retries after concurrent membership changes: nodes often start together, and only one change can
+     * run at a time.
+     */
     private MembershipReply addInTurn(NodeAdd.Request request) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + CATCH_UP_MAX.toNanos();
         var changed = new Semaphore(0);

@@ -13,7 +13,7 @@ import java.time.Instant;
  */
 public record OidcHandlers(AdminSecurity security) {
 
-    /** Logins with a token name no user, so their failures count for the address. */
+    /** The user name for token logins. They name no user, so their failures count against the client's address. */
     private static final String NO_USER = "";
 
     public OidcLogin.Description describe(OidcLogin.DescribeRequest request, Call call) {

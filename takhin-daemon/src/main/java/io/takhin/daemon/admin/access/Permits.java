@@ -48,7 +48,7 @@ public record Permits(AccessControl access, AnonymousClients anonymous, Caller c
         }
     }
 
-    /** Refuses to enforce permissions if the sender could not undo it. */
+    /** Refuses to enable authorization if that would lock the sender out, so that it could not undo the change. */
     public void requireAccessWhenEnforced() {
         if (!access.permits(caller, Operation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME)) {
             throw TakhinException.of(
@@ -75,7 +75,7 @@ public record Permits(AccessControl access, AnonymousClients anonymous, Caller c
         }
     }
 
-    /** Whether the sender still has to log in before it can use more than the methods for that. */
+    /** Whether the sender has to log in before it can use anything but the login methods. */
     public boolean needsLogin() {
         return isAnonymous() && access.active() && (!access.known() || !shows(ResourceType.CLUSTER, Acl.CLUSTER_NAME));
     }
@@ -95,7 +95,7 @@ public record Permits(AccessControl access, AnonymousClients anonymous, Caller c
         return !access.active() || access.shows(caller, Operation.DESCRIBE, type, name);
     }
 
-    /** Refuses streams of clients that have to log in first, unless they have a permission on a topic without it. */
+    /** Refuses a stream to a client that has to log in first, unless anonymous clients may describe some topic. */
     public void requireAnyTopic() {
         if (needsLogin() && !access.allowsAny(caller, Operation.DESCRIBE, ResourceType.TOPIC)) {
             throw unauthenticated();

@@ -22,7 +22,7 @@ public record VisibleParts(ClusterState backend) {
     /** Replaces messages that name hidden topics, or may do so. */
     public Health of(Permits permits, Health health) {
         var warnings = health.warnings();
-        // The second test evaluates the ACLs for every topic.
+        // showsAllTopics comes second because it evaluates the ACLs for every topic.
         return health.problems().stream().allMatch(reason -> isVisible(permits, reason)) || showsAllTopics(permits)
                 ? health
                 : health.with(of(permits, health.reasons()), warnings == null ? null : of(permits, warnings));

@@ -146,7 +146,10 @@ public final class ConsumerGroupSeekHandler
         return share;
     }
 
-    /** Refuses an offset that no partition has and that looks like a time, because it would skip all records. */
+    /**
+     * Refuses an offset that is beyond the end of every partition and looks like a timestamp, because it would skip all
+     * records.
+     */
     private static OffsetSpec unambiguous(OffsetSpec to, List<Offsets.Range> ranges) {
         long seconds = to.value() < TIME_MAX_S ? to.value() : to.value() / 1000;
         if (to.kind() == OffsetSpec.Kind.OFFSET
@@ -160,8 +163,9 @@ public final class ConsumerGroupSeekHandler
     }
 
     /**
-     * The committed offsets after the request's shift. Refuses a shift whose meaning is in doubt. A shift forward
-     * starts at the next record: after a transaction, the committed offset is usually that of its marker.
+     * The committed offsets after the request's shift. Refuses a shift forward in several partitions unless the request
+     * names them. A shift forward starts at the next record: after a transaction, the committed offset is usually that
+     * of its marker.
      */
     private List<Long> shifted(
             ConsumerGroupSeek.Request request,
@@ -218,7 +222,10 @@ public final class ConsumerGroupSeekHandler
                 .toList();
     }
 
-    /** All partitions of the topics that still exist. Those without a committed offset count towards the lag, too. */
+    /**
+     * All partitions of the topics in {@code known} that still exist. Partitions without a committed offset count
+     * towards the lag, too.
+     */
     private List<NamedPartition> ofSameTopics(Set<NamedPartition> known) {
         return groups.ofTopics(known.stream()
                 .filter(partition -> groups.partition(partition).isPresent())

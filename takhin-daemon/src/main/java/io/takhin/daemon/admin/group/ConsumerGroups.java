@@ -50,7 +50,7 @@ record ConsumerGroups(ClusterState backend, ConsumerGroupAdmin groups) {
         return call.read(groups.describe(name, call.left()));
     }
 
-    /** Where a group is in each partition of its topics. */
+    /** The position of a consumer group in each partition of its topics. */
     Map<NamedPartition, ConsumerPosition> positions(ConsumerGroupAdmin.Description found, Call call) {
         return call.read(ConsumerPosition.of(groups, found.group(), found.members(), backend.metadata(), call.left()));
     }
@@ -64,7 +64,9 @@ record ConsumerGroups(ClusterState backend, ConsumerGroupAdmin groups) {
         return offsets;
     }
 
-    /** Those of some consumer groups that have a partition of a topic assigned, or a committed offset of it. */
+    /**
+     * The consumer groups in {@code all} that have an assignment or a committed offset for a partition of the topic.
+     */
     List<ConsumerGroupAdmin.Group> reading(String topic, List<ConsumerGroupAdmin.Group> all, Call call) {
         var partitions = Set.copyOf(ofTopics(List.of(topic)));
         var found = new ArrayList<ConsumerGroupAdmin.Group>();
@@ -78,7 +80,7 @@ record ConsumerGroups(ClusterState backend, ConsumerGroupAdmin groups) {
                     .toList();
             for (int i = 0; i < some.size(); i++) {
                 var committed = call.read(offsets.get(i)).keySet().stream();
-                // It may have been deleted meanwhile.
+                // The consumer group may have been deleted meanwhile.
                 var assigned = call.outcome(described.get(i))
                                 instanceof Outcome.Done<ConsumerGroupAdmin.Description>(var group)
                         ? group.members().stream().flatMap(member -> member.assigned().stream())

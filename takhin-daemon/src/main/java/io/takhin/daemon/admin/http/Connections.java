@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Connections {
 
-    /** One of this many connections is reserved for requests other than streams. */
+    /** One in this many connections is reserved for requests other than streams. */
     private static final int RESERVED_SHARE = 8;
 
     private final HttpLimits limits;

@@ -80,8 +80,8 @@ final class HttpConnection {
         connections.idle(this, false);
     }
 
-    /** Lets a new connection replace this one. */
-    void waitsForClient() {
+    /** Marks this connection as idle, so that a new connection may replace it at the limit. */
+    void markIdle() {
         connections.idle(this, true);
     }
 
@@ -202,7 +202,7 @@ final class HttpConnection {
      * client would lose the response.
      */
     private void lingerBriefly() throws IOException {
-        waitsForClient();
+        markIdle();
         channel.shutdownOutput();
         in.deadline(System.nanoTime() + 500_000_000L);
         try {
@@ -213,7 +213,7 @@ final class HttpConnection {
     }
 
     private boolean drained(InputStream body) throws IOException {
-        waitsForClient();
+        markIdle();
         in.deadline(System.nanoTime() + limits.headTimeout().toNanos());
         body.skip(DRAIN_BYTES_MAX);
         return body.read() < 0;

@@ -70,7 +70,7 @@ public final class HttpExchange {
      * client. For requests that anyone can send and that may wait, such as logins.
      */
     public void makeReplaceable() {
-        connection.waitsForClient();
+        connection.markIdle();
     }
 
     /**
@@ -144,7 +144,7 @@ public final class HttpExchange {
     /** Starts a response of unknown length with status 200. The headers are sent on return. */
     public ChunkedOutput stream(String contentType) throws IOException {
         startResponse();
-        // Without the first field, nginx holds the parts of a stream back until its buffer is full.
+        // Without X-Accel-Buffering, nginx holds the parts of a stream back until its buffer is full.
         var text = head(200, contentType) + "X-Accel-Buffering: no\r\nTransfer-Encoding: chunked\r\n\r\n";
         write(ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1)));
         var chunked = new ChunkedOutput(connection.output());

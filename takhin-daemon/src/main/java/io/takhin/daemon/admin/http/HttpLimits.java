@@ -6,7 +6,7 @@ import java.time.Duration;
  * Limits of an HTTP server.
  *
  * @param maxConnections maximum number of connections; above it, a new one replaces an idle one, or gets status 503
- * @param maxConnectionsPerAddress the same for connections from one IP address
+ * @param maxConnectionsPerAddress maximum number of connections from one IP address
  * @param headTimeout time for a request's headers, from the first byte
  * @param bodyTimeout time for a request's body, unless the handler sets another
  * @param idleTimeout maximum time between requests

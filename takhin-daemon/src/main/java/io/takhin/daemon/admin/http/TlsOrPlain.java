@@ -60,7 +60,8 @@ final class TlsOrPlain implements Transport {
         var consumed = new ByteArrayInputStream(new byte[] {first});
         var socket = (SSLSocket) context.getSocketFactory().createSocket(channel.socket(), consumed, true);
         var parameters = socket.getSSLParameters();
-        // Commands run without the optimizing compiler, and prefer the cipher that is fast without it.
+        // The client chooses the cipher: CLI commands run without the optimizing JIT compiler, and prefer a cipher that
+        // is fast without it.
         parameters.setUseCipherSuitesOrder(false);
         socket.setSSLParameters(parameters);
         try (var _ = new HandshakeLimit(channel, Math.min(timeoutMs, HANDSHAKE_MS_MAX))) {

@@ -7,8 +7,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The bytes contain a short sequence in which each byte is one of a set. It excludes records quickly, before a regular
- * expression reads them.
+ * Matches bytes that contain a short sequence in which each byte is one of a set. This condition excludes records
+ * quickly, before a regular expression reads them.
  *
  * <p>The algorithm is SBNDM2 (Ďurian, Holub, Peltola and Tarhio, 2009). A window as long as the sequence is read from
  * its end. The bits of a state are the positions in the sequence at which the bytes read so far could start. When none
@@ -82,7 +82,7 @@ final class ByteSequence implements Condition {
         return false;
     }
 
-    /** Static, because the compiler would load fields again in each round. */
+    /** Searches one piece. Static, because the JIT compiler would reload instance fields in each iteration. */
     private static boolean hasSequence(byte[] piece, int size, int[] positions, int length) {
         for (int last = length - 1; last < size; ) {
             int at = last - 1;

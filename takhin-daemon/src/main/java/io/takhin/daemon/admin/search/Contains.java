@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The bytes contain a text in UTF-8. They are searched as strings in Latin-1, which have one byte for each character
- * and which the JVM searches with vector instructions, in overlapping pieces, so that a large value is never copied
- * whole.
+ * Matches bytes that contain a text in UTF-8. The bytes are searched as strings in Latin-1, which have one byte for
+ * each character and which the JVM searches with vector instructions, in overlapping pieces, so that a large value is
+ * never copied whole.
  */
 final class Contains implements Condition {
 
-    /** More than the longest text. */
+    /** The size of a piece; larger than the longest search text. */
     private static final int PIECE_BYTES = 16 << 10;
 
     private final String wanted;

@@ -14,10 +14,13 @@ import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
 
-/** The bytes are JSON with a field of some value. Anything but JSON does not match. */
+/** Matches JSON in which a field has a given value. Anything but JSON does not match. */
 final class JsonField implements Condition {
 
-    /** Strings are read only where they are compared, and longer ones than this can't be equal. */
+    /**
+     * The parser factory. Strings are read only where they are compared, and one above the length limit can't equal the
+     * value.
+     */
     private static final JsonFactory JSON = new JsonFactoryBuilder()
             // Python writes NaN and Infinity by default.
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -34,7 +37,7 @@ final class JsonField implements Condition {
      */
     private static final Pattern UNSUPPORTED = Pattern.compile("[ !<>]$|\\.\\.|\\.\\*|\\[(?:[-?'\"]|\\d*[:,])");
 
-    /** With a dot before each name. */
+    /** The path of the field, with a dot before each name. */
     private final String path;
 
     private final String value;
@@ -59,7 +62,7 @@ final class JsonField implements Condition {
                     .withHint("a path has only names and indexes, e.g. items[0].sku; quote a value that starts with =");
         }
         unquoted = value.replaceFirst("^\"(.*)\"\\z", "$1");
-        // Only escapes can disguise the value, and for most characters only those with a number.
+        // The value occurs literally unless the JSON escapes it, and most characters have only a Unicode escape.
         boolean hasShortEscapes = unquoted.chars().anyMatch(each -> each < ' ' || "\"\\/".indexOf(each) >= 0);
         required = new Contains(unquoted).or(new Contains(hasShortEscapes ? "\\" : "\\u"));
     }

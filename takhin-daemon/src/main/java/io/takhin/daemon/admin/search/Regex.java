@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The bytes, read as UTF-8, contain a match of a regular expression. RE2 needs time in proportion to the size of the
- * expression times that of the text, which can still be hours, so the time is checked while it reads.
+ * Matches bytes that, read as UTF-8, contain a match of a regular expression. RE2 needs time in proportion to the size
+ * of the expression times that of the text, which can still be hours, so the time is checked while it reads.
  */
 final class Regex implements Condition {
 
@@ -39,7 +39,7 @@ final class Regex implements Condition {
             throw TakhinException.of(ErrorCode.USAGE, "invalid regular expression: " + refusal.get());
         }
         try {
-            // Errors are those of the expression as it was written.
+            // Compiles the original first, so that errors refer to the expression as the user wrote it.
             var _ = Pattern.compile(text);
             pattern = Pattern.compile(withSeparateAlternatives(text));
         } catch (PatternSyntaxException e) {
@@ -87,7 +87,7 @@ final class Regex implements Condition {
         var text = new String(copy, StandardCharsets.UTF_8);
         checkTime.run();
         try {
-            // Only in a String does the library look for a literal prefix with vector instructions.
+            // RE2/J searches for a literal prefix with vector instructions only if the input is a String.
             return pattern.matcher(text.length() <= CHARACTERS_PER_CHECK ? text : new Timed(text))
                     .find();
         } catch (StackOverflowError e) {

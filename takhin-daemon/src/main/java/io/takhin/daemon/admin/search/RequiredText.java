@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Finds texts of which every match of a regular expression contains one. Looking for these texts is much faster than
- * the expression, and excludes most records.
+ * Finds a set of texts such that every match of a regular expression contains one of them. Looking for these texts is
+ * much faster than the expression, and excludes most records.
  *
  * <p>A text is a run of literal characters and of classes of ASCII characters. Anything else ends a run, and so does a
  * repetition whose count can vary. Each alternative contributes either one of its runs or the texts of one of its
@@ -20,7 +20,7 @@ final class RequiredText {
 
     private static final String IGNORE_CASE = "(?i)";
 
-    /** Each text has a buffer, and needs a pass over the bytes. */
+    /** Maximum number of texts. Each has a buffer, and needs a pass over the bytes. */
     private static final int TEXTS_MAX = 16;
 
     private static final int ASCII = 128;

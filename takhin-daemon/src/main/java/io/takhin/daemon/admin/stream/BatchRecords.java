@@ -50,11 +50,11 @@ final class BatchRecords implements AutoCloseable {
     private final BytePool.Arrival reserved;
     private ByteBuffer records = ByteBuffer.allocate(0);
 
-    // The positions in records at which selected ones start.
+    // The start positions of the selected records in the records buffer.
     private final BitSet selected = new BitSet();
 
     /**
-     * Takes the first of some complete batches, and moves their position after it.
+     * Takes the first batch from a buffer of complete batches, and advances the buffer's position past it.
      *
      * @param memory accounts for the decompressed records
      */
@@ -192,7 +192,7 @@ final class BatchRecords implements AutoCloseable {
         if (decompression.exceeds(batch, BYTES_MAX)) {
             throw new IOException("it decompresses to more than " + (BYTES_MAX >> 20) + " MiB");
         }
-        // While the bytes are joined, there are two copies.
+        // Counts each byte twice, because there are two copies while the decompressed chunks are joined.
         try (var in = new CountedInput(
                 Compression.of(header.compressionType())
                         .build()

@@ -41,7 +41,10 @@ final class ConsumeHandler implements Streams.StreamHandler {
     /** How long a client may stop reading, for instance because of a pager, before its stream is closed. */
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(15);
 
-    /** How much to read at once for the newest records without a filter, of which few are needed in each partition. */
+    /**
+     * The read size for the newest records without a filter. It is small, because few records are needed from each
+     * partition.
+     */
     private static final int TAIL_READ_BYTES = 64 << 10;
 
     private final AdminPorts ports;
@@ -70,7 +73,7 @@ final class ConsumeHandler implements Streams.StreamHandler {
         var access = new StreamAccess(permits, current -> {
             current.requireTopics(Acl.Operation.READ, request.topics());
             if (Boolean.TRUE.equals(request.backup())) {
-                // It delays the expiry of tombstones for all clients.
+                // A backup stream delays the expiry of tombstones for all clients.
                 current.requireCluster(Acl.Operation.ALTER);
             }
         });
@@ -83,7 +86,8 @@ final class ConsumeHandler implements Streams.StreamHandler {
             if (!request.waitTopic()) {
                 ReadyCheck.require(ports.state());
                 if (request.ranges() == null && request.to() != null) {
-                    // A stream with an end never learns of the partitions that this node has not applied yet.
+                    // Refreshes the metadata, because a stream with an end would never learn of partitions that this
+                    // node has not applied yet.
                     call.read(ports.backend().get().refresh(call.left()));
                 }
             }
@@ -94,7 +98,7 @@ final class ConsumeHandler implements Streams.StreamHandler {
             var out = new ConsumeOutput(exchange);
             try {
                 if (ranges.isEmpty()) {
-                    // The backend may be opened only during this wait.
+                    // The backend may not be open before this wait ends.
                     var found = await(request, call, out);
                     ranges = Optional.of(new Ranges(ports.backend().get(), request, call).of(found));
                 }

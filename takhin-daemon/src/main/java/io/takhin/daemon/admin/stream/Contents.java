@@ -27,10 +27,13 @@ final class Contents {
     @Limit(of = "Characters of the headers of a record in a reply of record.read", value = "further ones are omitted")
     private static final int HEADERS_TEXT_MAX = 32 << 10;
 
-    /** What is counted for a record, a header or an unreadable batch beside its texts, in characters. */
+    /**
+     * The overhead that is counted for a record, a header or an unreadable batch in addition to its texts, in
+     * characters.
+     */
     static final int ITEM_TEXT = 200;
 
-    /** Larger ones are not parsed: only their start is shown. */
+    /** Larger keys and values are not parsed: only their start is shown. */
     private static final int PARSED_BYTES_MAX = 256 << 10;
 
     private final Optional<SchemaTexts> schemas;

@@ -25,7 +25,7 @@ final class Cursor {
 
     final long endExclusive;
 
-    /** The last recovery of the partition before the offsets were determined, 0 for none. */
+    /** The epoch of the partition's last recovery before the offsets were determined, 0 for none. */
     private final int recoveryEpoch;
 
     private final AtomicBoolean queued = new AtomicBoolean();
@@ -58,7 +58,10 @@ final class Cursor {
         return new Cursor(index, partition, topic, start, end, recoveryEpoch);
     }
 
-    /** Fails after a recovery, which may have given the offsets before the position to records that were not read. */
+    /**
+     * Throws if the partition was recovered meanwhile: offsets before the position may then belong to records that were
+     * not read.
+     */
     void requireNotRecovered(MetadataImage metadata) {
         if (metadata.generation(partition).recoveryAfter(recoveryEpoch).isPresent()) {
             throw TakhinException.of(

@@ -57,7 +57,7 @@ final class FoundRecords {
         this.memory = memory;
     }
 
-    /** How many records it can still take; 0 once any limit is reached. */
+    /** How many more records can be added; 0 once any limit is reached. */
     int free() {
         boolean late = !matcher.matchesAll() && searchedBytes > 0 && System.nanoTime() - endNs > 0;
         return text < TEXT_MAX && searchedBytes < SEARCHED_BYTES_MAX && !late ? maxRecords - records.size() : 0;

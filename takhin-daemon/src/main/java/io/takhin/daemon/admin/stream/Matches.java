@@ -41,7 +41,7 @@ final class Matches {
         this.out = out;
     }
 
-    /** Passes on the matches in the batches at a cursor, without sending them. */
+    /** Passes the matching records in the batches at a cursor to {@code found}, without sending them. */
     void find(Cursor cursor, ByteBuffer batches, Consumer<Record> found) throws IOException, InterruptedException {
         while (batches.hasRemaining()) {
             try (var batch = new BatchRecords(batches, decompression, memory)) {
@@ -52,7 +52,7 @@ final class Matches {
         }
     }
 
-    /** Sends those matches in the batches at a cursor whose offsets are wanted. */
+    /** Sends the matching records in the batches at a cursor, if {@code wanted} accepts their offsets. */
     void send(Cursor cursor, ByteBuffer batches, LongPredicate wanted) throws IOException, InterruptedException {
         while (batches.hasRemaining()) {
             try (var batch = new BatchRecords(batches, decompression, memory)) {
@@ -100,7 +100,7 @@ final class Matches {
         }
     }
 
-    /** Sends what is left to search of a partition. */
+    /** Sends the range of offsets that remains to be searched in a partition. */
     void remaining(Cursor cursor, long start, long end) throws IOException {
         out.send(new ConsumeMessage.Remaining(
                 cursor.index, Math.min(start, end), end == Long.MAX_VALUE ? null : (Long) end));

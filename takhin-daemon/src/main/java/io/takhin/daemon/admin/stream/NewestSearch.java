@@ -155,7 +155,10 @@ final class NewestSearch {
         }
     }
 
-    /** Moves the start of each partition to the first record that is not older than all the newest matches. */
+    /**
+     * Moves the start of each partition's search forward, past records that are older than all the newest matches so
+     * far.
+     */
     private void skipOlder(List<Rest> open) {
         // Records without a timestamp are not in the time index.
         if (newest.size() < count || newest.element().timestampMs() <= 0) {

@@ -28,7 +28,10 @@ final class PartitionReader implements AutoCloseable {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Much less than the time for which the batches of a deleted segment stay readable. */
+    /**
+     * Maximum age of a read-ahead result; much less than the time for which the batches of a deleted segment stay
+     * readable.
+     */
     private static final Duration AHEAD_AGE_MAX = Duration.ofSeconds(5);
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -62,7 +65,7 @@ final class PartitionReader implements AutoCloseable {
      *
      * @param visible the batches, possibly none; valid until the next read
      * @param next the offset after them
-     * @param expirations those of the log; null if it was not read
+     * @param expirations the expirations of the log; null if the log was not read
      */
     record Batches(ByteBuffer visible, long next, @Nullable Expirations expirations) {}
 
@@ -110,7 +113,10 @@ final class PartitionReader implements AutoCloseable {
         }
     }
 
-    /** The batches that were read ahead for a cursor. Empty after a rejection too, which another read reports. */
+    /**
+     * The batches that were read ahead for a cursor. Also empty if that read was rejected; the regular read then
+     * reports the rejection.
+     */
     private Optional<ReadResult> takeAhead(Cursor cursor) {
         var started = ahead;
         ahead = null;

@@ -62,7 +62,10 @@ record ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appe
                 .run(opened, ports.backend().get());
     }
 
-    /** Such batches can end and begin any transaction, so they need more than the permission to write. */
+    /**
+     * Serves a stream that restores a topic. Its batches can begin and end any transaction, so the permission to write
+     * is not enough.
+     */
     private void restore(
             HttpExchange exchange, FrameSource frames, String topicId, Call call, Supplier<Permits> permits)
             throws IOException {

@@ -128,7 +128,8 @@ final class ProduceSession {
                 return;
             }
             int taken = size.getAsInt();
-            // Before the frame is read, so that it takes no memory, and clients can't reconnect to avoid the delay.
+            // The delay comes before the frame is read, so that the frame takes no memory meanwhile, and clients can't
+            // reconnect to avoid the delay.
             answers.delay(delayMs.applyAsInt(taken));
             access.require();
             if (!unanswered.tryAcquire(MEMORY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {

@@ -69,7 +69,7 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
         return new Pinned(List.copyOf(ranges), List.copyOf(cursors));
     }
 
-    /** Whether the stream has no end, and is for all partitions, also of those that are added. */
+    /** Whether the stream has no end and covers all partitions, including those that are added later. */
     static boolean followsAll(ConsumeRequest request) {
         var ranges = Objects.requireNonNullElse(request.ranges(), List.<ConsumeMessage.Range>of());
         return request.to() == null
@@ -77,7 +77,10 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
                 && ranges.stream().allMatch(range -> range.end() == null);
     }
 
-    /** The partitions that were added since a stream began. All of their records are newer than that. */
+    /**
+     * The ranges of the partitions that were added since a stream began. They start at offset 0, because all their
+     * records are newer than the stream.
+     */
     private Stream<ConsumeMessage.Range> added(List<ConsumeMessage.Range> known, List<TopicState> topics) {
         if (!followsAll(request)) {
             return Stream.empty();
@@ -95,7 +98,7 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
                                 topic.id().toString())));
     }
 
-    /** For each topic, the number after the highest of its partitions. */
+    /** For each topic, the highest partition number in the ranges plus one. */
     static Map<String, Integer> partitionCounts(List<ConsumeMessage.Range> ranges) {
         return ranges.stream()
                 .collect(Collectors.toMap(

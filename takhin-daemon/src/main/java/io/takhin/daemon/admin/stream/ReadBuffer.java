@@ -11,7 +11,7 @@ import java.time.Duration;
 /**
  * The buffer of a consume stream. It is outside the heap, because Java would copy data from a file to the heap and from
  * the heap to a connection once more. A buffer of up to {@link Frame#USUAL_BATCHES_BYTES} never waits for memory,
- * because the number of streams limits those. Used by one thread.
+ * because the number of streams limits the total of such buffers. Used by one thread.
  */
 final class ReadBuffer implements AutoCloseable {
 
@@ -59,7 +59,7 @@ final class ReadBuffer implements AutoCloseable {
         return bytes > Frame.USUAL_BATCHES_BYTES;
     }
 
-    // close() closes the memory.
+    // The arena is closed by close().
     @SuppressWarnings("MustBeClosedChecker")
     private void allocate(int bytes) throws InterruptedException {
         close();

@@ -42,14 +42,14 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
 
     private static final int RECORDS_DEFAULT = 100;
 
-    /** How much to read at once for the next records, and to search. */
+    /** How many bytes to read at once without a filter. */
     private static final int READ_BYTES = 64 << 10;
 
     private static final int SEARCH_BYTES = 1 << 20;
 
     /**
-     * A search reads only as much at a time as the quota allows in a second, so that it delays the user's other clients
-     * by no more than that.
+     * A search request reads only this fraction (1/N) of the quota window, which is what the quota allows in a second.
+     * So it delays the user's other clients by at most a second.
      */
     private static final int SEARCHES_PER_QUOTA = 10;
 
@@ -104,7 +104,7 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
         private final RecordMatcher matcher;
         private long readBytes;
 
-        /** Once it is reached, the next request continues. */
+        /** Maximum number of bytes that this request reads; the next request continues from there. */
         private int readBytesMax;
 
         Reading(RecordRead.Request request, Call call) {
@@ -210,7 +210,7 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
                 }
                 var positions = new ArrayList<Position>();
                 for (var cursor : cursors) {
-                    // The end of a range is kept also while this node has not applied all its records.
+                    // A requested end offset is kept even if this node has not applied all records before it.
                     long end = request.to() == null ? reader.end(cursor) : cursor.endExclusive;
                     positions.add(new Position(cursor.partition.partition(), cursor.position(), end));
                 }

@@ -42,7 +42,7 @@ final class SchemaTexts {
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
     private static final int FAILED_MAX = 1000;
 
-    /** In place of a schema's id, which is at least 1. */
+    /** The key in {@code failed} that stands for all schemas; schema ids start at 1. */
     private static final int ALL = 0;
 
     private final Supplier<SchemaDecoder> decoders;
@@ -54,7 +54,7 @@ final class SchemaTexts {
             new ArrayBlockingQueue<>(QUEUE_LENGTH),
             Thread.ofPlatform().daemon().name("takhin-schemas").factory());
 
-    // It belongs to the thread above. Its libraries are loaded on first use.
+    // Used only by the decoding thread. The decoder's libraries are loaded on first use.
     private @Nullable SchemaDecoder decoder;
 
     /** When to request schemas again that the registry failed to return, by id. */

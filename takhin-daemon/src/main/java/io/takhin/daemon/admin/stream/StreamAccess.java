@@ -32,7 +32,7 @@ final class StreamAccess {
         checkedNs.set(System.nanoTime());
     }
 
-    /** Repeats the check if the last one was more than a second ago, and throws as the first one. */
+    /** Repeats the check if the last one was more than a second ago. Throws the same exceptions as the constructor. */
     void require() {
         long now = System.nanoTime();
         long last = checkedNs.get();

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /** The streams of the admin RPC, by path. */
 public final class Streams {
 
-    /** The stream that changes nothing and has no records. */
+    /** The stream of the cluster's state. It changes nothing and has no records. */
     public static final String WATCH_PATH = AdminMethods.PATH_PREFIX + "watch";
 
     /** The stream of records from topics. */

@@ -60,7 +60,7 @@ final class WatchHandler implements Streams.StreamHandler {
         var access = new StreamAccess(permits, Permits::requireUser);
         var changed = new Semaphore(0);
         access.require();
-        // A command that waits for the cluster must not end on what was known before a node crashed or hung.
+        // A command that waits for the cluster must not succeed based on state from before a node crashed or hung.
         states.confirmMembers(MEMBERS_TIMEOUT);
         if (state(true).health.healthy()) {
             states.confirm(PROBE_TIMEOUT);

@@ -85,7 +85,8 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
         var summary =
                 TopicSummaries.summary(backend, topic, backend.sizesElsewhere().join());
         int factor = requested.replicationFactor();
-        // A topic gets further replicas when its cluster grows, and a script may name either number.
+        // A topic gets further replicas when its cluster grows, and a script may name the original or the current
+        // replication factor.
         int grown = Math.max(topic.replicationFactor(), summary.replicationFactor());
         int present =
                 new PartitionMoves(backend.metadata()).factorBelow(topic, grown).isEmpty()
@@ -158,7 +159,7 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                 request.dryRun() || differences.isEmpty() ? null : backupWarning("change of the retention", topic, -1));
     }
 
-    /** The warning for a change that was just made, if it had no restore point; otherwise null. */
+    /** The warning for a change that was just made without a restore point before it; otherwise null. */
     private @Nullable String backupWarning(String change, TopicState topic, int partition) {
         return backend.wasChangedWithoutRestorePoint(topic.id(), partition)
                 ? "no restore point was stored before the " + change + " of topic " + topic.name()
@@ -215,7 +216,8 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
      */
     public TopicTrim.Reply trim(TopicTrim.Request request, Call call) {
         var topic = call.read(backend.topic(TopicSummaries.requireName(request.name()), call.left()));
-        // All offsets come first, so that a backup needs one restore point for them, although producers go on.
+        // Resolves all offsets before trimming, so that the backup needs only one restore point for them, although
+        // producers continue.
         var trims = TopicSummaries.partitions(topic, request.partitions()).stream()
                 .map(partition -> resolve(topic.partition(partition), request, call))
                 .toList();
@@ -281,7 +283,7 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
     }
 
     private TopicDelete.Deleted delete(String name, TopicDelete.Request request, Call call) {
-        // Before the deletion, which removes the logs.
+        // Reads the size before the deletion, which removes the logs.
         long sizeBytes = backend.metadata()
                 .topic(name)
                 .map(topic -> TopicSummaries.sizeBytes(

@@ -61,7 +61,7 @@ public record CertificateEnrollment(
         var security = configuration.security();
         var identity = NodeIdentity.of(data);
         boolean isNew = identity.filter(NodeIdentity::isFormed).isEmpty();
-        // Until then the settings determine the certificate, so that a wrong key can be corrected.
+        // Until the node is admitted, the settings determine the certificate, so that a wrong key can be corrected.
         boolean hasCluster = identity.filter(known -> !known.awaitsAdmission()).isPresent();
         var ticket = hasCluster ? Optional.<JoinTicket>empty() : ticket();
         var issuer = new ClusterCa(certificates);
@@ -169,8 +169,8 @@ public record CertificateEnrollment(
     }
 
     /**
-     * Requests that a member adds this node, which has the cluster's key, and retries until {@code ended}. If it is
-     * still a member, it has lost its data, and they remove it first.
+     * Requests that a member adds this node, which has the cluster's key, and retries until {@code ended}. If this node
+     * is still a member, it has lost its data, and the cluster removes it first.
      *
      * @param addresses returns the Raft addresses that may be those of members
      * @param refused receives the message of a member that refuses the node

@@ -78,7 +78,7 @@ public final class CertificateRenewal implements AutoCloseable {
 
     void run() {
         renew();
-        // TLS uses the machine's clock, and the node would otherwise only report that it has no leader.
+        // TLS uses the machine's clock. Without this warning, the node would only report that it has no leader.
         var validity = certificates.validityExcluding(Instant.now());
         if (validity.isPresent() && !invalid) {
             LOG.atWarn()

@@ -9,7 +9,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.logging.DaemonLog;
 import io.takhin.daemon.app.settings.DataGroups;
 import io.takhin.daemon.app.settings.RaftAddresses;
-import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.ClusterIds;
 import io.takhin.daemon.cluster.node.FoundingPermit;
 import io.takhin.daemon.cluster.node.NodeIdentity;
@@ -113,7 +113,7 @@ public final class DirectoryInit {
                     ? convert(configuration, conversion, wanted, dryRun)
                     : prepare(configuration, directory.path(), address, dryRun, conversion);
         } catch (TakhinException e) {
-            // A script may be repeated while the node runs, and so has the lock.
+            // A script may run this command again while the node is running and holds the lock.
             if (e.error().code() != ErrorCode.CONFLICT || RemovedMark.isIn(data)) {
                 throw e;
             }
@@ -136,7 +136,10 @@ public final class DirectoryInit {
         return NodeIdentity.of(data);
     }
 
-    /** A running node that an existing cluster has refused no longer looks for a permit. */
+    /**
+     * Requires that the node is stopped: once an existing cluster has refused it, a running node no longer looks for a
+     * founding permit.
+     */
     private static void requireStopped(Path data) throws IOException {
         try {
             DataDirectory.take(data).close();
@@ -156,7 +159,7 @@ public final class DirectoryInit {
         }
     }
 
-    /** Takes no lock on an existing directory, whose node may be running or starting. */
+    /** Grants the founding permit. Does not lock an existing directory, because its node may be running or starting. */
     private static Prepared permit(Path data, int id, Map<Integer, String> voters, boolean dryRun) throws IOException {
         int lowest = Collections.min(voters.keySet());
         if (id != lowest) {
@@ -223,7 +226,7 @@ public final class DirectoryInit {
             if (address.isPresent() && !hasAddress(found.get(), address.get())) {
                 if (!Files.exists(NodeVolumes.raft(data))
                         && found.get().initialVoters().size() == 1) {
-                    // The node has never run, so nothing else has its address.
+                    // The node has never run, so its address is not stored anywhere else.
                     return create(configuration, data, found.get().clusterId(), dryRun);
                 }
                 if (!found.get().isFormed()

@@ -41,11 +41,14 @@ public final class DirectoryOwner {
         }
     }
 
-    /** The owner of new files in the directory, because network file systems can map users. */
+    /**
+     * The user that owns new files in the directory. A probe file determines it, because network file systems can map
+     * users.
+     */
     private static UserPrincipal user(Path data) throws IOException {
         Path probe;
         try {
-            // Not even the probe may be written to a directory of another format.
+            // Not even the probe file may be written to a directory of another format.
             DirectoryFormat.require(data);
             probe = Files.createTempFile(data, "owner-", "");
         } catch (AccessDeniedException e) {

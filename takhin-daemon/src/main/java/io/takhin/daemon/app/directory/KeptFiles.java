@@ -29,7 +29,7 @@ public record KeptFiles(Path directory) {
         }
     }
 
-    /** Those that a data directory has. */
+    /** The {@code before-reset-N} subdirectories of a data directory. */
     public static List<Path> in(Path data) throws IOException {
         try (var entries = Files.list(data)) {
             return entries.filter(entry -> isKept(String.valueOf(entry.getFileName())))
@@ -72,7 +72,7 @@ public record KeptFiles(Path directory) {
         return Files.isDirectory(entry) && !Files.getFileStore(entry).equals(Files.getFileStore(directory));
     }
 
-    /** The log store ignores names that begin with a dot. */
+    /** The directory for kept files on another volume. Its name begins with a dot, so that the log store ignores it. */
     private Path within(Path volume) {
         return volume.resolve("." + directory.getFileName());
     }

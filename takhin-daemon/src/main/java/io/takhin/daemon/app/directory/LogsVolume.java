@@ -46,7 +46,7 @@ public record LogsVolume(Path data, MountPoints mounts) {
         var recorded = recorded();
         var mount = mounts.of(Files.isDirectory(logs) ? logs : data);
         boolean separate = !mount.equals(mounts.of(data));
-        // Without the volume, its path is on the file system above it.
+        // If the volume is not mounted, its recorded mount point lies within the parent file system.
         boolean above = recorded.startsWith(mount.getParent() == null ? "/" : mount + "/")
                 && !recorded.equals(mount.toString());
         if (!recorded.isEmpty() && (!separate || above)) {

@@ -2,7 +2,7 @@ package io.takhin.daemon.app.directory;
 
 import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.Marker;
-import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
@@ -56,7 +56,7 @@ public final class StateFiles {
             throw missing(data.resolve(NodeIdentity.FILE));
         }
         if (identity != null && !HostedDataGroups.hasChanged(data)) {
-            // An interrupted recovery has given some groups their next ids.
+            // An interrupted recovery may have given some Raft groups their ids for the next epoch.
             Stream.concat(
                             Stream.of(identity.epoch()),
                             Stream.ofNullable(identity.pending()).map(PendingRecovery::epoch))

@@ -34,7 +34,10 @@ record CheckState(long dueNanos, int failures, long sinceNanos, Optional<String>
         return first(endNanos + INTERVAL.toNanos());
     }
 
-    /** The state after a failed run. One alone may span a pause of the whole process, so it proves nothing. */
+    /**
+     * The state after a failed run. A single failed run may span a pause of the whole process, so its duration proves
+     * nothing.
+     */
     CheckState failed(ProbeException failure, long startNanos, long endNanos) {
         long since = failures == 0 ? startNanos : sinceNanos;
         boolean persists = failures > 0 && endNanos - since >= PERSISTENCE.toNanos();

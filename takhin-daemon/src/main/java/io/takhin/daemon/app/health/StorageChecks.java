@@ -35,7 +35,7 @@ public final class StorageChecks {
     private final Backend backend;
     private final Path data;
 
-    /** Counts the runs that have passed, so that each reads other partitions. */
+    /** Counts the runs that have passed, so that each run reads different partitions. */
     private int round;
 
     private boolean started;
@@ -79,7 +79,8 @@ public final class StorageChecks {
      */
     private void write() throws ProbeException, InterruptedException {
         if (!started) {
-            // The first run follows the start, in which each leader has committed the first entry of its term.
+            // The first run is skipped: it follows the start, in which each leader has committed the first entry of its
+            // term.
             started = true;
             return;
         }

@@ -78,7 +78,7 @@ public final class DaemonLog {
      * have no log. Must be called before other threads start.
      */
     public static void hold() {
-        // A command that used client libraries before has disabled it already.
+        // If the command used client libraries before, logging is disabled already.
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
         }
@@ -101,8 +101,8 @@ public final class DaemonLog {
     }
 
     /**
-     * Kafka's coordinators log an error for a shard that is unavailable when a topic is deleted. Its next load catches
-     * up.
+     * Drops the error that Kafka's coordinators log for a shard that is unavailable when a topic is deleted. The shard
+     * catches up when it is next loaded.
      */
     static final class WithoutMissedDeletions extends Filter<ILoggingEvent> {
         @Override
@@ -118,7 +118,10 @@ public final class DaemonLog {
         }
     }
 
-    /** Ratis logs an error for each request to a replica that is starting or closing, which its sender just repeats. */
+    /**
+     * Drops the error that Ratis logs for each request to a replica that is starting or closing. The sender just
+     * retries.
+     */
     static final class WithoutEarlyRequests extends Filter<ILoggingEvent> {
         @Override
         public FilterReply decide(ILoggingEvent event) {

@@ -68,7 +68,7 @@ public final class HeapWatch {
                     .invoke(
                             new ObjectName("com.sun.management:type=DiagnosticCommand"),
                             "gcClassHistogram",
-                            // Without a garbage collection before it.
+                            // With -all, no garbage collection runs before the histogram.
                             new Object[] {new String[] {"-all"}},
                             new String[] {String[].class.getName()});
             return text.lines().limit(CLASSES).collect(Collectors.joining("\n"));

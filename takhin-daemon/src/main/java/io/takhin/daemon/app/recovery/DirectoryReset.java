@@ -10,14 +10,14 @@ import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.RaftVolume;
 import io.takhin.daemon.app.directory.SecurityFiles;
 import io.takhin.daemon.app.logging.DaemonLog;
-import io.takhin.daemon.cluster.membership.MemberClocks;
-import io.takhin.daemon.cluster.membership.RemovedMark;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.FoundingPermit;
 import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.PendingRecovery;
 import io.takhin.daemon.cluster.recover.OfflineNode;
 import io.takhin.daemon.cluster.recover.RunningNodes;
+import io.takhin.daemon.cluster.status.MemberClocks;
 import io.takhin.daemon.security.NodeCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,8 +103,8 @@ public final class DirectoryReset {
             if (!RemovedMark.isIn(path) && hasData(content)) {
                 throw TakhinException.of(ErrorCode.REFUSED, "the node of " + path + " was not removed from its cluster")
                         .withHint("if it is still a member, run takhin remove-server ID first, which checks that the"
-                                + " other nodes have everything. If it was given up, or another machine has its id,"
-                                + " add --force, which moves the files aside");
+                                + " other nodes have everything. If a recovery excluded it, or another machine"
+                                + " has its id, add --force, which moves the files aside");
             }
             if (hasRecords(path) && RemovedMark.mayBeLastCopy(path)) {
                 requireOtherCopy(directory.path());
@@ -122,7 +122,7 @@ public final class DirectoryReset {
     }
 
     private static Result keep(Path path, List<Path> content, boolean dryRun) throws IOException {
-        // A marked node can't start anyway, and all nodes that it knew may be gone.
+        // A node that is marked as removed can't start anyway, and all nodes that it knew may be gone.
         if (hasRecords(path) && !RemovedMark.isIn(path)) {
             requireOtherNode(path);
         }
@@ -148,7 +148,10 @@ public final class DirectoryReset {
                                 + " and what it links to"));
     }
 
-    /** The node will probably start with unchanged settings, while its cluster continues on other nodes. */
+    /**
+     * Keeps the node from founding a new cluster: it will probably start with unchanged settings, while its cluster
+     * continues on other nodes.
+     */
     private static void forbidFounding(Path directory) throws IOException {
         if (RemovedMark.isIn(directory)
                 || (Files.exists(directory.resolve("meta")) && !NodeFiles.isOnlyNode(directory))) {
@@ -262,7 +265,7 @@ public final class DirectoryReset {
         try (var entries = Files.newDirectoryStream(directory, entry -> isOwn(name(entry)))) {
             entries.forEach(content::add);
         }
-        // Without its Raft logs, a node does not start on what an interrupted reset has left.
+        // The Raft logs go first: without them, a node does not start on the remains of an interrupted reset.
         content.sort(Comparator.comparing((Path entry) -> !entry.endsWith("raft"))
                 .thenComparingInt(entry -> LAST.indexOf(name(entry))));
         return content;

@@ -49,7 +49,7 @@ final class KeptPartition implements Closeable {
         this.end = start;
     }
 
-    /** The offsets of the batches so far. The start may be inside the first one. */
+    /** The offsets of the batches read so far. The start offset may be inside the first batch. */
     OffsetRange offsets() {
         return new OffsetRange(start, end);
     }
@@ -99,7 +99,8 @@ final class KeptPartition implements Closeable {
         for (var log : copies) {
             var found = log.verify();
             problems.addAll(found);
-            // The Raft log replaces what a power loss has torn, and its offsets show whether it has.
+            // The Raft log replaces batches that a power loss has torn, and its offsets show whether any are still
+            // missing.
             if (found.isEmpty() && log.unreadBytes() > 0 && sources.state.isEmpty()) {
                 problems.add(log.unreadBytes() + " bytes in " + log.directory() + " are in no valid batch");
             }

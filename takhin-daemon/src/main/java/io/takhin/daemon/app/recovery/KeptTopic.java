@@ -191,7 +191,7 @@ public final class KeptTopic {
                 .toList();
     }
 
-    /** Begins a pass over all records; only one that {@code verifies} finds {@link Reader#problems}. */
+    /** Begins a pass over all records. {@link Reader#problems} are found only if {@code verifies} is true. */
     public Reader read(boolean verifies) {
         return new Reader(verifies);
     }
@@ -258,7 +258,7 @@ public final class KeptTopic {
             return List.copyOf(offsets);
         }
 
-        /** What is damaged or missing in them. */
+        /** What is damaged or missing in the partitions that were read. */
         public List<String> problems() {
             return List.copyOf(problems);
         }

@@ -131,7 +131,7 @@ public final class DirectoryRestore {
         return restore(path, node, input, _ -> {}, progress);
     }
 
-    /** The same with an observer of all batches. */
+    /** Restores a restore point, and passes all batches to {@code observer}. */
     static Restored restore(
             Path path, Node node, BackupInput input, Consumer<BackupInput.Batches> observer, LongConsumer progress)
             throws IOException {
@@ -263,7 +263,7 @@ public final class DirectoryRestore {
         return image;
     }
 
-    /** The saved positions of groups may be from before them. */
+    /** Adds a topic's recoveries to the image, because the saved offsets of consumer groups may predate them. */
     private static MetadataImage withRecoveries(MetadataImage image, TopicDefinition saved) {
         var topic = image.topic(saved.name()).orElseThrow();
         var generations = Generations.of(topic.groups(), number -> new Generation(0, 0, saved.recoveriesOf(number)));

@@ -35,7 +35,7 @@ public final class RestoreRehearsal {
 
     private final RestorePoint point;
 
-    /** A checksum of the offsets and checksums of the batches that the backup has of each partition. */
+    /** For each partition, a checksum over the end offsets and CRCs of its batches in the backup. */
     private final Map<PartitionId, CRC32C> expected = new HashMap<>();
 
     private final ByteBuffer scratch = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
@@ -62,7 +62,10 @@ public final class RestoreRehearsal {
         add(read.partition(), read.batches(), expected.computeIfAbsent(read.partition(), _ -> new CRC32C()));
     }
 
-    /** Adds the whole batches with records of the restore point, and returns the offset after the last whole batch. */
+    /**
+     * Adds the complete batches that have records of the restore point to the checksum, and returns the offset after
+     * the last complete batch.
+     */
     private long add(PartitionId partition, ByteBuffer batches, CRC32C checksum) {
         long next = -1;
         int end = BatchHeader.endOfWhole(batches);

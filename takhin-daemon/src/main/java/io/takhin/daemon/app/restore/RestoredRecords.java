@@ -22,7 +22,10 @@ import java.util.function.LongConsumer;
 /** Fills the logs of a restored cluster, and ends its transactions. Used by one thread. */
 final class RestoredRecords {
 
-    /** Clients may use any producer id. Larger ones are ignored, so that enough are left. */
+    /**
+     * Producer ids from this value on are ignored when choosing the next id, so that enough ids are left: clients may
+     * use any id.
+     */
     private static final long PRODUCER_ID_MAX = Producers.MIRRORED_IDS;
 
     private final BackupInput input;
@@ -36,7 +39,7 @@ final class RestoredRecords {
     private long term;
 
     /**
-     * Creates it for open logs.
+     * Creates an instance for open logs.
      *
      * @param image the metadata of the new cluster
      */
@@ -97,7 +100,10 @@ final class RestoredRecords {
         return bytes;
     }
 
-    /** Empties the damaged logs of an interrupted run, and removes the batches that it has added to the backup's. */
+    /**
+     * Empties the damaged logs of an interrupted run, and removes the batches that the run appended after those of the
+     * backup.
+     */
     private void resume() throws IOException {
         for (var topic : image.topics()) {
             for (var id : topic.partitions().toList()) {

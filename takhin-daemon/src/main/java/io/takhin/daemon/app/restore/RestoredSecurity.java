@@ -35,7 +35,8 @@ final class RestoredSecurity {
         var changes = new ArrayList<SecurityChange>();
         boolean enforced = saved.authorization() == Authorization.ENFORCE;
         if (saved.nodeTls() || enforced) {
-            // Also without TLS between nodes: the Kafka listener of a closed cluster needs a certificate.
+            // A CA is needed even without TLS between nodes: with authorization enforced, the Kafka listener needs a
+            // certificate.
             var clock = InstantSource.system();
             var ca = ClusterCa.create(node.clusterId(), clock.instant());
             changes.add(new SecurityChange.InstallCa(ca));

@@ -25,7 +25,7 @@ public final class AdminSettings {
             value = "streams are not read until memory is free")
     private static final long PRODUCE_BYTES_MAX = 64 << 20;
 
-    /** What each consume stream adds to their pool. */
+    /** How much each allowed consume stream adds to the memory pool of consume streams. */
     private static final long CONSUME_STREAM_BYTES = 1 << 20;
 
     private AdminSettings() {}

@@ -186,7 +186,7 @@ public final class KafkaSecurity {
         }
     }
 
-    /** A setting without effect would suggest that connections are more secure than they are. */
+    /** Reports settings without effect, which would suggest that connections are more secure than they are. */
     private void unused() {
         if (!kafka.protocol().withTls()) {
             unused("tlsCertificateFile", kafka.tlsCertificateFile());

@@ -63,7 +63,8 @@ public final class RaftAddresses {
             return advertised;
         }
         var listen = raft.listen();
-        // Packages name the first node at a loopback address, which stays in the list after it listens elsewhere.
+        // The packaged configuration lists the first node at a loopback address, which stays in the list after the node
+        // listens elsewhere.
         boolean outdated =
                 named != null && HostPort.parse(named).isLoopback() && !listen.isLoopback() && !listen.isWildcard();
         return named == null || outdated ? listen.toString() : named;

@@ -35,7 +35,7 @@ public final class SchemaRegistry {
     private static URI address(String text) {
         try {
             var address = URI.create(text);
-            // Addresses are logged.
+            // The address is logged, so it must not contain credentials.
             if (SCHEMES.contains(address.getScheme()) && address.getHost() != null && address.getUserInfo() == null) {
                 return address;
             }

@@ -2,8 +2,8 @@ package io.takhin.daemon.cluster.admin;
 
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.RaftOptions;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -46,8 +46,8 @@ public final class ClusterFormatter {
     }
 
     /**
-     * Whether the cluster's first feature level is undecided. A former leader may have failed after the cluster got its
-     * id.
+     * Whether the cluster's first feature level is undecided. The cluster id does not show that, because a former
+     * leader may have failed after it assigned the id.
      */
     private static boolean isNew(MetadataImage image) {
         return image.featureLevel() == FeatureLevel.UNSET;
@@ -60,7 +60,10 @@ public final class ClusterFormatter {
         }
     }
 
-    /** No node is added before the cluster is formatted, so the voters are the initial ones if that has an effect. */
+    /**
+     * The command that formats the cluster. It has an effect only on an unformatted cluster, to which no node can have
+     * been added, so the current voters are the initial ones.
+     */
     private MetadataCommand command() {
         return new MetadataCommand.FormatCluster(options.clusterId(), options.dataGroups(), metadata.voters());
     }

@@ -6,9 +6,9 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.apply.DataGroup;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.MemberMonitor;
-import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.NodeAddress;
@@ -94,7 +94,9 @@ final class FeatureLevels {
         }
     }
 
-    /** Raises the level of the data groups. Their leaders repeat this periodically in case it is lost. */
+    /**
+     * Raises the feature level of the data groups. Their leaders repeat the command periodically in case it is lost.
+     */
     private CompletableFuture<?> raiseDataGroups(int level) {
         var command = DataGroup.toBytes(new DataCommand.RaiseFeatureLevel(level, version));
         return CompletableFuture.allOf(groups.data().stream()

@@ -3,32 +3,32 @@ package io.takhin.daemon.cluster.admin;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.admission.JoinClient;
+import io.takhin.daemon.cluster.admission.PeerRegistry;
+import io.takhin.daemon.cluster.admission.RemovalDetector;
+import io.takhin.daemon.cluster.admission.SplitBrainDetector;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.LostEntries;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.group.Successors;
+import io.takhin.daemon.cluster.leadership.LeaderBalancer;
 import io.takhin.daemon.cluster.membership.AddressUpdater;
-import io.takhin.daemon.cluster.membership.ApplyLag;
 import io.takhin.daemon.cluster.membership.ChangeDriver;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.membership.DeletionDefaults;
-import io.takhin.daemon.cluster.membership.FollowerLag;
-import io.takhin.daemon.cluster.membership.JoinClient;
-import io.takhin.daemon.cluster.membership.LeaderBalancer;
-import io.takhin.daemon.cluster.membership.MemberClocks;
-import io.takhin.daemon.cluster.membership.MemberMonitor;
-import io.takhin.daemon.cluster.membership.MetadataClient;
-import io.takhin.daemon.cluster.membership.NodeStatus;
-import io.takhin.daemon.cluster.membership.PeerRegistry;
-import io.takhin.daemon.cluster.membership.RemovalDetector;
-import io.takhin.daemon.cluster.membership.SoleReplicas;
-import io.takhin.daemon.cluster.membership.SplitBrainDetector;
-import io.takhin.daemon.cluster.membership.Successors;
 import io.takhin.daemon.cluster.membership.VoteDriver;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.placement.MemberDriver;
 import io.takhin.daemon.cluster.placement.PlacementDriver;
+import io.takhin.daemon.cluster.placement.SoleReplicas;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.status.ApplyLag;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
+import io.takhin.daemon.cluster.status.DeletionDefaults;
+import io.takhin.daemon.cluster.status.FollowerLag;
+import io.takhin.daemon.cluster.status.MemberClocks;
+import io.takhin.daemon.cluster.status.MemberMonitor;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.cluster.topic.TopicChanges;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
@@ -106,7 +106,10 @@ public final class MemberTasks implements TopicChanges.Placement {
     /** What each member last reported. */
     private final Map<Integer, NodeStatus.Roles> knownRoles = new ConcurrentHashMap<>();
 
-    /** As of the last poll: determining it reads from the disk, and peers' requests must not wait for that. */
+    /**
+     * This node's condition as of the last poll. It is cached because determining it reads from the disk, and peers'
+     * requests must not wait for that.
+     */
     private volatile NodeCondition condition = NodeCondition.STARTING;
 
     private volatile long conditionNanos;
@@ -115,7 +118,7 @@ public final class MemberTasks implements TopicChanges.Placement {
 
     private volatile Supplier<Map<String, Long>> placed = Map::of;
 
-    /** The tasks of a node. */
+    /** Creates the background tasks of a node. */
     public MemberTasks(
             RaftOptions options,
             RaftPorts ports,
@@ -212,7 +215,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         return locations;
     }
 
-    /** The topics of one request share a poll. */
+    /** Polls the members unless a poll is in flight, so that all topics of one request share a poll. */
     @Override
     public CompletableFuture<Void> confirmMembers(Duration timeout) {
         if (confirmation.isDone()) {
@@ -270,12 +273,15 @@ public final class MemberTasks implements TopicChanges.Placement {
             schedule.every(Duration.ofSeconds(3), Duration.ofSeconds(5), "look for a split brain", splitBrain::look);
         }
         schedule.every(Duration.ofSeconds(5), "format the cluster", formatter::formatAgain);
-        // These decide by how long nodes have been up or away, and by sizes.
+        // These two tasks run on a timer because they depend on sizes and on how long nodes have been up or down.
         schedule.every(Duration.ofMillis(250), "balance leaders", balancer::balance);
         schedule.every(Duration.ofMillis(500), "place data groups", placement::run);
     }
 
-    /** The end of the start is reported at once, so that the health of other nodes does not outlast it. */
+    /**
+     * This node's condition. Until the node serves clients, the cached condition is bypassed, so that the health of
+     * other nodes shows the end of the startup at once.
+     */
     private NodeCondition condition() {
         var polled = condition;
         return polled.serving()
@@ -299,7 +305,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         }
     }
 
-    /** Polls the peers' status, and updates it with what this node knows as a leader. */
+    /** Polls the peers' status, and updates their reachability from what this node knows as a leader. */
     private void pollMembers() {
         applyLag.update();
         clocks.update();
@@ -318,7 +324,7 @@ public final class MemberTasks implements TopicChanges.Placement {
             groups.signals().unsettled();
         }
         monitor.query();
-        // A member that stops replying causes no event, so each poll counts as one.
+        // A member that stops replying causes no event, so each poll counts as an event.
         groups.signals().clusterPolled();
     }
 

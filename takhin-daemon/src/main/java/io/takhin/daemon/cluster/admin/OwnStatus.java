@@ -2,13 +2,13 @@ package io.takhin.daemon.cluster.admin;
 
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.admission.PeerRegistry;
 import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.AddressUpdater;
-import io.takhin.daemon.cluster.membership.DeletionDefaults;
-import io.takhin.daemon.cluster.membership.FollowerLag;
-import io.takhin.daemon.cluster.membership.NodeStatus;
-import io.takhin.daemon.cluster.membership.PeerRegistry;
+import io.takhin.daemon.cluster.status.DeletionDefaults;
+import io.takhin.daemon.cluster.status.FollowerLag;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.OfflineReplica;
 import java.util.List;
@@ -75,7 +75,8 @@ record OwnStatus(
 
     /** The members that this node knows. */
     NodeStatus.Configuration configuration() {
-        // Read first: with the index of a later change, these members would tell a new node that it was removed.
+        // Read the index before the members. Old members paired with the index of a later change would tell a new node
+        // that it was removed.
         long index = groups.metadata().membershipIndex();
         var known =
                 groups.metadata().membership().withoutVotes(groups.metadata().standbys());

@@ -13,11 +13,11 @@ import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.apply.SalvageResult;
 import io.takhin.daemon.cluster.apply.SalvageResult.Condition;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.membership.LocatedRaftGroup;
-import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
+import io.takhin.daemon.cluster.status.LocatedRaftGroup;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.port.log.LogLoss;
@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Salvages a partition on an operator's request. Each reachable replica verifies its records and determines what its
- * salvage would lose. That differs, because each has the records after its own snapshot in its Raft log. The one that
- * loses least is salvaged, and the others then repair themselves from it. Blocks the caller.
+ * salvage would lose. The loss differs between replicas, because each Raft log still has the records after that
+ * replica's own snapshot. The replica that loses least is salvaged, and the others then repair themselves from it.
+ * Blocks the caller.
  */
 record PartitionSalvage(
         int nodeId, RaftGroupIds ids, MetadataClient metadata, DataGroupLocations locations, Peers peers) {
@@ -77,7 +78,10 @@ record PartitionSalvage(
         return new Round(now, now + timeout.toNanos(), new HashSet<>());
     }
 
-    /** A replica serves its queued requests every two seconds, so all are queued before the first one is awaited. */
+    /**
+     * Runs several dry runs. A replica serves its queued requests only every two seconds, so all requests are queued
+     * before the first is awaited.
+     */
     ClusterExaminePartitions.Reply examine(ClusterExaminePartitions.Request request, Duration timeout) {
         var round = begin(timeout);
         for (var each : request.dryRuns()) {
@@ -120,7 +124,7 @@ record PartitionSalvage(
             if (!request.dryRun()) {
                 request.requireAccepted(loss);
                 applied = Applied.UNKNOWN;
-                giveUp(request, chosen.get(), deadline);
+                discard(request, chosen.get(), deadline);
                 loss = salvage(request, chosen.get(), deadline);
                 awaitOnline(request.partition(), LocatedRaftGroup::leader, deadline);
                 awaitOnline(request.partition(), this::reader, deadline);
@@ -138,7 +142,7 @@ record PartitionSalvage(
         }
     }
 
-    /** The data groups that may have the partition. During a handover, the next one comes first. */
+    /** The data groups that may have the partition. During a handover, the target comes first. */
     private List<LocatedRaftGroup> candidates(SalvageRequest request) {
         var next = Optional.ofNullable(metadata.control().placement().handoverStep())
                 .filter(step -> step.partitions().contains(request.partition()))
@@ -147,7 +151,9 @@ record PartitionSalvage(
                 .toList();
     }
 
-    /** Lets all replicas work at the same time, and returns those that have answered. */
+    /**
+     * Sends the query to all replicas at once, so that they work in parallel. Returns the members that have answered.
+     */
     private Set<RaftMember> queue(LocatedRaftGroup group, ReplicaQuery.Salvage query, Round round)
             throws TimeoutException {
         var sent = new LinkedHashMap<RaftMember, CompletableFuture<byte[]>>();
@@ -200,7 +206,7 @@ record PartitionSalvage(
         var intact = replicas.stream()
                 .filter(replica -> replica.is(Condition.INTACT))
                 .toList();
-        // The only voter stays online, so it does not repair itself from an intact learner.
+        // A sole voter stays online when it is damaged, so it does not repair itself from an intact learner.
         var best = replicas.stream()
                 .filter(replica -> intact.isEmpty() || replica.is(Condition.DAMAGED))
                 .min(Comparator.comparing(replica -> replica.result.loss(), LEAST));
@@ -214,11 +220,14 @@ record PartitionSalvage(
         return best;
     }
 
-    /** Records the loss before any replica has it, so that none can stay different after a crash. */
-    private void giveUp(SalvageRequest request, Replica replica, long deadline) throws TimeoutException {
+    /**
+     * Commits the lost offsets in the data group before any replica discards them, so that no replica can stay
+     * different after a crash.
+     */
+    private void discard(SalvageRequest request, Replica replica, long deadline) throws TimeoutException {
         var lost = replica.result.loss().lost();
         if (!lost.isEmpty()) {
-            var command = DataGroup.toBytes(new DataCommand.GiveUp(request.partition(), lost));
+            var command = DataGroup.toBytes(new DataCommand.DiscardOffsets(request.partition(), lost));
             var timeout = left(deadline);
             var _ = await(locations.client(ids.number(replica.group)).command(command, timeout), deadline)
                     .filter(Outcome.Done.class::isInstance)

@@ -22,8 +22,7 @@ import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.LeaderRequests;
-import io.takhin.daemon.cluster.membership.MemberMonitor;
+import io.takhin.daemon.cluster.leadership.LeaderRequests;
 import io.takhin.daemon.cluster.membership.MemberViews;
 import io.takhin.daemon.cluster.membership.MembershipRequests;
 import io.takhin.daemon.cluster.membership.NodeEmptying;
@@ -35,6 +34,7 @@ import io.takhin.daemon.cluster.recover.ClusterRecovery;
 import io.takhin.daemon.cluster.recover.DataGroupRecovery;
 import io.takhin.daemon.cluster.recover.RecoveryAnswers;
 import io.takhin.daemon.cluster.recover.Surveys;
+import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.daemon.cluster.verify.ReplicaHashes;
 import io.takhin.daemon.cluster.verify.Verification;
 import io.takhin.daemon.port.ClusterAdmin;
@@ -201,8 +201,8 @@ public final class RaftAdmin implements ClusterAdmin {
     }
 
     /**
-     * Refreshes the status of the members, which the request is checked against. Returns the rest of the timeout, at
-     * least half of it.
+     * Refreshes the status of the members, which the request is checked against. Returns the remaining time, which is
+     * at least half of the timeout.
      */
     private Duration refreshMembers(Duration timeout) {
         long startNanos = time.nanoTime();

@@ -110,7 +110,9 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
         }
     }
 
-    /** Replaces all records of a log by those of the source, unless that can't read all of its own. */
+    /**
+     * Replaces all records of a log with those of the source. Fails first if the source can't read all of its records.
+     */
     void replace(ReplicaLog log, PartitionState snapshotState) throws IOException {
         requireReadable(snapshotState);
         log.resetTo(firstOffset(snapshotState));
@@ -260,8 +262,8 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
         private final Replicas replicas;
 
         /**
-         * The large batches that a salvage is fetching, by their first requests, so that not each part reads all of
-         * one.
+         * Caches the large batches that a salvage is fetching, keyed by the request for the first part, so that the
+         * whole batch is not read again for each part.
          */
         private final Map<ReplicaQuery, SoftReference<CopiedBatches>> large = new ConcurrentHashMap<>();
 
@@ -315,7 +317,8 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
             while (true) {
                 var expirations = log.holdExpirations();
                 var records = LargeBatch.start(read(log, offset, bytesMax));
-                // A compaction that had begun before may have replaced a segment.
+                // The read is repeated if the expirations have changed: a compaction that was already running may have
+                // replaced a segment.
                 if (expirations.equals(log.holdExpirations())) {
                     return framed(records, expirations);
                 }

@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  */
 public final class DataGroup implements ClusterMachine {
 
-    /** The sizes of entries that are applied from {@link #copy}. */
+    /** The smallest entry that is applied from {@link #copy}; {@code COPY_BYTES_MAX} is the largest. */
     private static final int COPY_BYTES_MIN = 16 << 10;
 
     private static final int COPY_BYTES_MAX = 1 << 20;
@@ -57,7 +57,10 @@ public final class DataGroup implements ClusterMachine {
     /** The image of the newest snapshot on disk. */
     private volatile DataGroupImage snapshotted;
 
-    /** How often it has taken over partitions, and how many of these handovers a snapshot with all records includes. */
+    /**
+     * Counts how often this data group has taken over partitions. {@code snapshottedAdoptions} counts how many of these
+     * handovers are included in a snapshot with all records.
+     */
     private final AtomicLong adoptions = new AtomicLong();
 
     private final AtomicLong snapshottedAdoptions = new AtomicLong();
@@ -110,7 +113,7 @@ public final class DataGroup implements ClusterMachine {
     }
 
     /**
-     * Whether a start may expect a partition's log for this replica, and would take its absence for damage.
+     * Whether this replica may expect a partition's log after a restart, and would treat its absence as damage.
      * Thread-safe.
      */
     public boolean needsLog(PartitionId id) {
@@ -155,7 +158,8 @@ public final class DataGroup implements ClusterMachine {
         if (applied.fault() != null) {
             faults.entrySkipped("data-" + image.group(), index, applied.fault());
         }
-        // Before the image, so that whoever finds a topic missing also finds the reason.
+        // Drops are recorded before the image is published, so that a reader that finds a topic missing also finds the
+        // reason.
         applied.effects().forEach(this::noteDrop);
         image = applied.image();
         long before = adoptions.get();
@@ -171,8 +175,9 @@ public final class DataGroup implements ClusterMachine {
     }
 
     /**
-     * Offsets are written into the batches of an entry, so they need a copy. This one leaves no garbage, and the JDK
-     * writes it to the file without a further one. It is valid until the next entry.
+     * Copies an append entry of medium size into a reused direct buffer. Offsets are written into an entry's batches,
+     * so they need a copy anyway. This copy creates no garbage, and the JDK writes it to the file without copying
+     * again. It is valid until the next entry.
      */
     private ByteBuffer writable(ByteBuffer entry) {
         int bytes = entry.remaining();
@@ -192,9 +197,10 @@ public final class DataGroup implements ClusterMachine {
     }
 
     private void place(TopicState topic) {
-        image.topic(topic.id()).ifPresent(placed -> replicas.expectEnd(topic.id(), placed.metadataIndex()));
+        image.topic(topic.id()).ifPresent(placed -> replicas.markIfDeleted(topic.id(), placed.metadataIndex()));
         var partitions = image.partitionsOf(topic).filter(this::owns).toList();
-        // An older group may still have a replica here, whose removal must not delete these logs.
+        // The logs are claimed because an older data group may still have a replica on this node, whose removal must
+        // not delete them.
         replicas.take(image, partitions.stream());
 
         replicas.place(image, topic, partitions);
@@ -215,7 +221,7 @@ public final class DataGroup implements ClusterMachine {
                 adopt.partitions().forEach(id -> replicas.run(id, this::restore));
                 adopt.partitions().forEach(signals::leadershipChanged);
             }
-            case LogEffect.GiveUp(var id) -> {
+            case LogEffect.DiscardOffsets(var id) -> {
                 if (owns(id)) {
                     replicas.run(id, log -> LogEffects.refuseLost(log, image.partition(id)));
                 }
@@ -280,14 +286,18 @@ public final class DataGroup implements ClusterMachine {
     }
 
     /**
-     * Whether it also has them after a crash. The Raft log lacks the records from before a handover, and a node that
-     * starts discards those that no snapshot names. Thread-safe.
+     * Whether this node would still have all records of the data group's partitions after a crash. The Raft log lacks
+     * the records from before a handover, and a starting node discards those records unless a snapshot includes them.
+     * Thread-safe.
      */
     public boolean isDurable() {
         return isComplete() && snapshottedAdoptions.get() == adoptions.get();
     }
 
-    /** Whether this node has read all its records for an occasion, and found them intact. Starts that. Thread-safe. */
+    /**
+     * Whether this node has read all its records and found them intact for the membership change that {@code occasion}
+     * identifies. If not, requests that verification. Thread-safe.
+     */
     boolean isVerified(long occasion) {
         return repairs.isVerified(occasion);
     }
@@ -320,7 +330,8 @@ public final class DataGroup implements ClusterMachine {
         var taken = image;
         long failures = replicas.offline().failures();
         var deletable = replicas.deletable(taken.group());
-        // Includes those that a newer group has taken over: a restart may restore their logs from this snapshot.
+        // This includes partitions that a newer data group has taken over: a restart may restore their logs from this
+        // snapshot.
         var incomplete = (replicas.noneOffline() ? Stream.<PartitionId>empty() : taken.partitions())
                 .filter(id -> replicas.isOffline(id) && !taken.partition(id).released())
                 .collect(Collectors.toCollection(HashSet::new));

@@ -2,7 +2,10 @@ package io.takhin.daemon.cluster.apply;
 
 import java.io.IOException;
 
-/** A log ends before the state of its partition, as is usual on a node that lags behind a handover. */
+/**
+ * Thrown if a log ends before the end offset in its partition's state. That is normal on a node that lags behind a
+ * handover.
+ */
 final class LaggingLogException extends IOException {
 
     private static final long serialVersionUID = 1;

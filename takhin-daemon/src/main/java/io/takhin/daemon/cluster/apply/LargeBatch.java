@@ -24,7 +24,7 @@ public final class LargeBatch {
         this.bytes = bytes;
     }
 
-    /** What the sender answers a read with: the complete batches of a slice, or the start of a large one. */
+    /** Returns the sender's reply to a read: the complete batches of a slice, or the start of a large batch. */
     public static ByteBuffer start(RecordSlice slice) throws IOException {
         if (slice.sizeBytes() > MESSAGE_BYTES_MAX) {
             return ByteBuffer.wrap(part(slice, 0));
@@ -42,7 +42,7 @@ public final class LargeBatch {
         return part;
     }
 
-    /** The same for complete batches in memory; at position 0 it is their {@link #start}. */
+    /** Returns the part of in-memory batches that begins at a position. At position 0 it is their {@link #start}. */
     static ByteBuffer part(ByteBuffer batches, int position) {
         int from = Math.clamp(position, 0, batches.limit());
         return batches.slice(from, Math.min(PART_BYTES, batches.limit() - from));

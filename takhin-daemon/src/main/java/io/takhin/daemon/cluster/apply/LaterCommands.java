@@ -28,7 +28,7 @@ public final class LaterCommands {
 
     private final Set<TopicId> deleted = new HashSet<>();
 
-    /** The commands that {@link #image} lacks. They are decided only if a deletion follows. */
+    /** The commands that have not been applied to {@link #image}. They are applied only if a deletion follows. */
     private final List<MetadataCommand> undecided = new ArrayList<>();
 
     private MetadataImage image;
@@ -80,7 +80,7 @@ public final class LaterCommands {
                     ? before.with(events)
                     : before;
         } catch (RuntimeException e) {
-            // The Raft group reports it when it applies the command.
+            // The Raft group reports the failure when it applies the command.
             return before;
         }
     }

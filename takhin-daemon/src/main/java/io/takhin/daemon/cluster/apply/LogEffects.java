@@ -44,7 +44,7 @@ final class LogEffects {
     }
 
     /**
-     * Restores a log to the state of a snapshot, or to that in which another data group has handed it over.
+     * Restores a log to the state of a snapshot, or to the state in which another data group has handed it over.
      *
      * @throws LaggingLogException if the log ends before that state
      */
@@ -57,12 +57,12 @@ final class LogEffects {
     }
 
     /**
-     * Fails if a log has records that were given up, so that it goes offline until {@link ReplicaRepair} has removed
-     * them.
+     * Fails if a log has records that a recovery has discarded, so that the log goes offline until
+     * {@link ReplicaRepair} has removed them.
      */
     static void refuseLost(ReplicaLog log, PartitionState state) throws IOException {
         if (log.has(state.lost())) {
-            throw new IOException("it has records that takhin recover has given up, which are being removed");
+            throw new IOException("it has records that takhin recover has discarded, which are being removed");
         }
     }
 }

@@ -274,7 +274,10 @@ public final class MetadataGroup implements ClusterMachine {
         }
     }
 
-    /** The image after an entry, without storing it; the same one if the entry is refused or invalid. */
+    /**
+     * Returns the image after an entry, without storing it. Returns {@code image} unchanged if the entry is refused or
+     * invalid.
+     */
     public static MetadataImage after(MetadataImage image, ByteBuffer entry) {
         try {
             return LaterCommands.after(image, read(entry.duplicate()));

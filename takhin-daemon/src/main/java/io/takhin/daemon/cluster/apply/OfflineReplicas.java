@@ -56,8 +56,8 @@ public final class OfflineReplicas {
     }
 
     /**
-     * Takes a damaged replica offline if other nodes have its records. Otherwise it continues to serve the undamaged
-     * ones. Returns whether it is repaired.
+     * Takes a damaged replica offline if other nodes have its records. Otherwise the replica continues to serve its
+     * undamaged records. Returns whether the replica will be repaired.
      */
     public boolean damaged(PartitionId partition, IOException damage) {
         boolean repairs = isReplicated(partition);

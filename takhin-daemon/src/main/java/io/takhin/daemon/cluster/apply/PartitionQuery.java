@@ -21,7 +21,10 @@ public sealed interface PartitionQuery {
         }
     }
 
-    /** Reads a part of the batch that contains an offset, after it was cut off, see {@link LargeBatch}. */
+    /**
+     * Reads a further part of the batch that contains an offset, if the batch was too large for one reply; see
+     * {@link LargeBatch}.
+     */
     record ReadPart(long offset, int position) implements PartitionQuery {}
 
     /** Looks up an offset. */

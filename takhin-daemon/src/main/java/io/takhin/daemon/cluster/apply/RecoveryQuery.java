@@ -14,7 +14,7 @@ public sealed interface RecoveryQuery {
     /** Requests the first partitions of a data group, according to the end of the node's metadata log. */
     record Partitions(int group, int countMax) implements RecoveryQuery {}
 
-    /** Requests the end offsets that the partitions of a data group would at least continue with on the node. */
+    /** Requests the minimum end offsets with which the partitions of a data group would continue on the node. */
     record EndOffsets(int group, List<PartitionId> partitions) implements RecoveryQuery {}
 
     /** Requests the directories in which the node has records of these partitions. */

@@ -71,12 +71,15 @@ public sealed interface ReplicaQuery {
     record NewestSnapshot() implements ReplicaQuery {}
 
     /**
-     * Requests a part of the newest snapshot by its position after the header, after it was cut off, see
-     * {@link SnapshotTransfer}.
+     * Requests a further part of the newest snapshot, if it was too large for one reply. {@code position} counts from
+     * the end of the header; see {@link SnapshotTransfer}.
      */
     record SnapshotPart(int position) implements ReplicaQuery {}
 
-    /** Requests a part of the batch that contains an offset, after it was cut off, see {@link LargeBatch}. */
+    /**
+     * Requests a further part of the batch that contains an offset, if the batch was too large for one reply; see
+     * {@link LargeBatch}.
+     */
     record BatchPart(TopicId id, int partition, long offset, int position) implements ReplicaQuery {}
 
     /**
@@ -105,7 +108,10 @@ public sealed interface ReplicaQuery {
             long requestId,
             @Nullable LogLoss accepted) implements ReplicaQuery {}
 
-    /** Requests one byte: 1 if the replica has read all its records for an occasion, and found them intact. */
+    /**
+     * Requests one byte: 1 if the replica has read all its records and found them intact for the membership change that
+     * {@code occasion} identifies.
+     */
     record Verified(long occasion) implements ReplicaQuery {}
 
     /** Requests the start offset of a partition, as 8 bytes; it is negative unless the replica is online and intact. */
@@ -139,7 +145,7 @@ public sealed interface ReplicaQuery {
         }
     }
 
-    /** A request to a partition from a node without a replica; the answer is that of {@code PartitionQueryHandler}. */
+    /** A request to a partition from a node without a replica. {@code PartitionQueryHandler} produces the reply. */
     record OnPartition(TopicId id, int partition, PartitionQuery query) implements ReplicaQuery {}
 
     /** Requests the offset range of each partition once an index is applied, for comparing replicas. */
@@ -170,8 +176,8 @@ public sealed interface ReplicaQuery {
     record SnapshotProgress(long applied, long index, String problem) {}
 
     /**
-     * Makes a replica of a data group that is given up apply all of its log, since the last entries may have been
-     * committed without its knowledge. The answer is empty.
+     * Makes a replica of an abandoned data group apply all of its log, since the last entries may have been committed
+     * without its knowledge. The reply is empty.
      */
     record ApplyLog() implements ReplicaQuery {}
 

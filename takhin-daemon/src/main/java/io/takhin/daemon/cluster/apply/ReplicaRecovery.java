@@ -146,7 +146,7 @@ final class ReplicaRecovery {
                                     id,
                                     log -> repairs.apply(id)
                                             .align(adopt.topic(), log, image.partition(id), history.peers())));
-                case LogEffect.GiveUp(var id) ->
+                case LogEffect.DiscardOffsets(var id) ->
                     write(id, log -> repairs.apply(id).removeLost(log, image.partition(id), history.peers()));
                 case LogEffect.Drop drop -> {
                     // The log is deleted when the group's next snapshot is written.
@@ -169,8 +169,8 @@ final class ReplicaRecovery {
     }
 
     /**
-     * Puts logs that have caught up with the group back online. One that was taken over meanwhile is left to its new
-     * group, whose records it lacks.
+     * Puts logs that have caught up with the data group back online. A log that another data group has taken over
+     * meanwhile is left to that data group, because it lacks that group's records.
      */
     private void release() {
         logs.keySet().removeIf(partition -> {

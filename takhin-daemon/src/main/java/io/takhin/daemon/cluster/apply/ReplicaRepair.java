@@ -20,11 +20,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the files of one offline replica to a state of its partition, in as many attempts as that takes. Damaged
- * batches are replaced by those of another member, and missing ones are copied. The only replica of a partition
- * continues with its damage if it can. Otherwise the failure names the command for a salvage, which may lose records.
- * The survivor of a data group that an operator has given up salvages its logs without that command. Blocks the caller;
- * not thread-safe.
+ * Brings the files of one offline replica to a state of its partition, in as many attempts as that takes. Damaged and
+ * missing batches are copied from another member. The only replica of a partition continues with its damage if it can.
+ * Otherwise the failure names the command for a salvage, which may lose records. The survivor of a data group that an
+ * operator has abandoned salvages its logs without that command. Blocks the caller; not thread-safe.
  */
 final class ReplicaRepair {
 
@@ -68,7 +67,7 @@ final class ReplicaRepair {
                 .or(() -> replicas.damage(partition));
         if (damage.isPresent()) {
             if (needed(state).isEmpty()) {
-                // The Raft log has all records that are left.
+                // All records of this state have been trimmed since, and the Raft log has the later ones.
                 salvage(topic, state, List.of());
             } else {
                 try {
@@ -106,7 +105,10 @@ final class ReplicaRepair {
         removeLost(log, state, peers);
     }
 
-    /** Removes the records that a state has given up. The only replica keeps them while it waits for its salvage. */
+    /**
+     * Removes the records that a state lists as discarded by a recovery. A partition's only replica keeps them while it
+     * waits for its salvage.
+     */
     void removeLost(ReplicaLog log, PartitionState state, List<RaftGroupMachine.Source> peers) throws IOException {
         var placed = newest.get().topic(partition.topicId());
         if (placed.isPresent()
@@ -114,13 +116,14 @@ final class ReplicaRepair {
                 && log.isCompacted()
                 && replicas.offline().isReplicated(partition)
                 && !mayLose()) {
-            // Older records of those keys are the newest ones again, and each replica has compacted others of them.
+            // Older records with the discarded keys become the newest again. Each replica has compacted different ones
+            // of them, so the log is copied from a peer.
             copy(placed.get().topic(), log, state, peers);
             log.flush();
         }
         if (log.has(state.lost())) {
             try {
-                replicas.store().giveUp(partition, state.lost());
+                replicas.store().discard(partition, state.lost());
             } catch (DamagedLogException e) {
                 if (replicas.offline().isReplicated(partition)) {
                     throw e;
@@ -157,7 +160,7 @@ final class ReplicaRepair {
         return replicas.store().salvage(topic, partition, needed(state), validBatches(history.peers()), true);
     }
 
-    /** Runs an attempt that salvages the log if it must, within a loss. Returns what it has lost. */
+    /** Runs an attempt that salvages the log if necessary, losing at most {@code loss}. Returns the actual loss. */
     LogLoss accepting(LogLoss loss, Runnable attempt) {
         accepted = loss;
         lost = LogLoss.NONE;
@@ -181,7 +184,8 @@ final class ReplicaRepair {
     }
 
     /**
-     * Reopens the only replica of a partition as it is, if it reaches the end of a state; throws the damage otherwise.
+     * Reopens the only replica of a partition with its damage, if it reaches the end offset of {@code state}. Otherwise
+     * throws {@code damage}.
      */
     private ReplicaLog withDamage(TopicState topic, PartitionState state, DamagedLogException damage)
             throws IOException {
@@ -260,8 +264,8 @@ final class ReplicaRepair {
     }
 
     /**
-     * Copies records that the Raft log does not have from another member. All are copied if the log lacks none, or may
-     * have missed deletions.
+     * Copies from another member the records that the Raft log does not have. The whole partition log is replaced if it
+     * already reaches the end of {@code state}, or may have missed deletions.
      */
     private void copy(TopicState topic, ReplicaLog log, PartitionState state, List<RaftGroupMachine.Source> peers)
             throws IOException {

@@ -26,10 +26,12 @@ import java.util.stream.Collectors;
  */
 final class ReplicaRepairs {
 
-    /** Maximum number of records of a partition that is recovered first. */
+    /** Partitions with at most this many records are recovered first. */
     private static final int SMALL_RECORDS = 100_000;
 
-    /** With more requests, the oldest one is forgotten; it starts again if it is repeated. */
+    /**
+     * The maximum number of remembered requests. Beyond it the oldest is forgotten, and starts over if it is repeated.
+     */
     private static final int REQUESTS_MAX = 2 * ClusterRecover.Partition.LISTED_MAX;
 
     private static final SalvageResult PENDING = SalvageResult.of(Condition.PENDING);
@@ -43,7 +45,10 @@ final class ReplicaRepairs {
     /** Guarded by {@code this}. */
     private final SequencedMap<ReplicaQuery.Salvage, SalvageResult> requests = new LinkedHashMap<>();
 
-    /** The occasions for which a verification of all records was last requested and completed. */
+    /**
+     * Identifies the membership change for which a verification of all records was last requested.
+     * {@code verificationDone} identifies the last one that was verified.
+     */
     private volatile long verificationWanted = -1;
 
     private volatile long verificationDone = -1;
@@ -64,13 +69,19 @@ final class ReplicaRepairs {
         return result;
     }
 
-    /** Whether all records were read for an occasion. If not, the next {@link #run} does that. */
+    /**
+     * Whether all records were verified for the membership change that {@code occasion} identifies. If not, the next
+     * {@link #run} verifies them.
+     */
     boolean isVerified(long occasion) {
         verificationWanted = occasion;
         return verificationDone == occasion;
     }
 
-    /** Damage that this finds takes the replica offline. It is repeated until it finds none. */
+    /**
+     * Verifies all records if that was requested. Damage takes the replica offline. Each run repeats the verification
+     * until it finds no damage.
+     */
     private void verify() {
         long occasion = verificationWanted;
         var image = newest.get();
@@ -154,7 +165,7 @@ final class ReplicaRepairs {
                     repair(id).preview(image.topic(id.topicId()).orElseThrow().topic(), history);
             return new SalvageResult(replicas.isOffline(id) ? Condition.OFFLINE : Condition.DAMAGED, loss, "");
         }
-        // Between two entries, so that no append is in progress.
+        // This runs between two entries, so that no append is in progress.
         history.exclusively(() -> replicas.online(id)
                 .flatMap(ReplicaLog::damage)
                 .ifPresent(damage -> replicas.offline().fail(id, new DamagedLogException(damage))));

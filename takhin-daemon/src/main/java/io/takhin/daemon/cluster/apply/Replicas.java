@@ -54,8 +54,8 @@ public final class Replicas {
     private final ConcurrentMap<PartitionId, Claim> owners = new ConcurrentHashMap<>();
 
     /**
-     * A data group's claim on a log. Two have the same generation only if a recovery has cancelled a handover to the
-     * one with the lower number.
+     * A data group's claim on a log. Two claims have the same generation only if a recovery has cancelled a handover to
+     * the data group with the lower number.
      */
     private record Claim(int generation, int group) {
 
@@ -91,9 +91,9 @@ public final class Replicas {
     }
 
     /**
-     * The same with a limit on copies from other nodes.
+     * Uses a store that is not open yet, and limits copies from other nodes.
      *
-     * @param copiedBytesPerSecond 0 for none
+     * @param copiedBytesPerSecond 0 for no limit
      * @param hasRoom whether the disk has room for this many copied bytes
      */
     public Replicas(ReplicaStore store, LongSupplier copiedBytesPerSecond, LongPredicate hasRoom) {
@@ -107,7 +107,7 @@ public final class Replicas {
      * Sets the test for whether a topic's partitions can move to another data group. If so, a partition without a log
      * here may exist elsewhere, and does not count as deleted.
      */
-    public void movesIf(Predicate<TopicId> condition) {
+    public void setMovableTest(Predicate<TopicId> condition) {
         moves = condition;
     }
 
@@ -116,7 +116,7 @@ public final class Replicas {
         return moves.test(partition.topicId());
     }
 
-    /** Sets the test for whether a partition continues with this node's records, whatever they lack. */
+    /** Sets the test for whether a partition must continue with this node's records, even if some are missing. */
     public void lossAcceptedIf(Predicate<PartitionId> condition) {
         lossAccepted = condition;
     }
@@ -125,7 +125,10 @@ public final class Replicas {
         return lossAccepted.test(partition);
     }
 
-    /** Makes a data group the only one that changes these logs, unless one with a later generation has them. */
+    /**
+     * Makes a data group the only writer of these partitions' logs, unless a data group with a later generation has
+     * claimed them.
+     */
     void take(DataGroupImage group, Stream<PartitionId> partitions) {
         partitions.forEach(id -> {
             var claim = Claim.of(group, id);
@@ -136,8 +139,8 @@ public final class Replicas {
     }
 
     /**
-     * Whether a data group has the newest generation of a partition on this node. Where it lags, another one may
-     * already have taken over the partition.
+     * Whether a data group has the newest generation of a partition on this node. If its replica lags, another data
+     * group may already have taken over the partition.
      */
     private boolean holds(DataGroupImage group, PartitionId partition) {
         var owner = owners.get(partition);
@@ -145,7 +148,8 @@ public final class Replicas {
     }
 
     /**
-     * The partitions of a lagging data group whose logs a later one has taken over, and has not filled that far yet.
+     * Returns the partitions of a lagging data group whose logs a later data group has taken over, but has not yet
+     * filled up to the end offsets in {@code group}.
      */
     Stream<PartitionId> behind(DataGroupImage group) {
         return owners.keySet().stream()
@@ -156,7 +160,9 @@ public final class Replicas {
                         < group.partition(id).endOffset());
     }
 
-    /** Runs a step unless another data group has taken over a partition; none does that before the step ends. */
+    /**
+     * Runs a step unless another data group has taken over the partition. No takeover can happen while the step runs.
+     */
     void unlessTakenOver(DataGroupImage group, PartitionId partition, Runnable step) {
         owners.compute(partition, (_, owner) -> {
             if (owner == null || (group.has(partition) ? holds(group, partition) : owner.group == group.group())) {
@@ -188,8 +194,8 @@ public final class Replicas {
     }
 
     /**
-     * Opens the logs of all groups' topics. Each is then reverted to the image of the newest group that has it. A log
-     * that ends earlier is damaged, unless it is incomplete, or released and so left to a newer group.
+     * Opens the logs of all groups' topics. Each log is then reverted to the image of the newest group that has it. A
+     * log that ends earlier is damaged, unless it is incomplete, or released and so left to a newer group.
      *
      * @param incomplete the {@link DataSnapshot#incomplete} partitions of each data group's snapshot, by its number
      */
@@ -199,8 +205,8 @@ public final class Replicas {
         var mayBeShort = new LinkedHashMap<PartitionId, OffsetRange>();
         var newest = new HashMap<TopicId, DataGroupImage.Placed>();
         var offsets = new HashMap<PartitionId, OffsetRange>();
-        // Also those that it has released: an older snapshot of the group before it would otherwise truncate the log,
-        // and nobody would write these records again.
+        // A data group also claims the partitions that it has released. Otherwise an older snapshot of the previous
+        // owner would truncate the log, and nothing would write those records again.
         groups.forEach(group -> take(group, group.partitions()));
         for (var group : groups) {
             var lacking = incomplete.getOrDefault(group.group(), Set.of());
@@ -210,7 +216,7 @@ public final class Replicas {
             });
             for (var placed : group.topics()) {
                 hold(placed.topic().id(), group.group());
-                expectEnd(placed.topic().id(), placed.metadataIndex());
+                markIfDeleted(placed.topic().id(), placed.metadataIndex());
                 newest.merge(placed.topic().id(), placed, BinaryOperator.maxBy(BY_PARTITIONS_AND_AGE));
             }
         }
@@ -227,7 +233,8 @@ public final class Replicas {
                 offline.fail(id, e);
             }
         });
-        // Another group may have configs that were changed back before this one learnt of them.
+        // Each log gets the configs of its owner. Another data group may have configs that were reverted before the
+        // owner learned of them.
         for (var group : groups) {
             for (var placed : group.topics()) {
                 store.configure(
@@ -239,8 +246,11 @@ public final class Replicas {
         }
     }
 
-    /** Notes that a data group has a topic, which it learnt of at an index of the metadata. */
-    synchronized void expectEnd(TopicId topic, long metadataIndex) {
+    /**
+     * Marks a topic as ending if it has been deleted. {@code metadataIndex} is the index at which a data group learned
+     * of the topic.
+     */
+    synchronized void markIfDeleted(TopicId topic, long metadataIndex) {
         if (deleted.has(topic, metadataIndex)) {
             ending.add(topic);
         }
@@ -307,12 +317,13 @@ public final class Replicas {
             var partitions = group.partitionsOf(topic)
                     .filter(id -> holds(group, id) && !needed.test(id))
                     .toList();
-            // The claims last while another group has the topic: an older one that lags must not write the deleted
-            // logs.
+            // The claims remain while another data group has the topic, because an older, lagging data group must not
+            // write to the deleted logs.
             if (groups.isEmpty() && topic.partitions().noneMatch(needed)) {
                 topic.partitions().forEach(owners::remove);
                 holders.remove(topic.id());
-                // Also if the metadata lacks the topic, since a recovery may have lost its creation.
+                // The logs are removed explicitly even if the metadata lacks the topic, since a recovery may have lost
+                // its creation.
                 store.remove(topic, topic.partitions().toList());
                 store.remove(topic, store.stored(topic));
                 if (store.stored(topic).isEmpty()) {

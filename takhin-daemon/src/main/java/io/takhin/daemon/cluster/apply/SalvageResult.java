@@ -16,11 +16,11 @@ public record SalvageResult(Condition condition, LogLoss loss, String problem) {
         PENDING,
         /** The replica of the data group does not have the partition. */
         ABSENT,
-        /** It is online, and all its records are valid. */
+        /** The replica is online, and all its records are valid. */
         INTACT,
-        /** It is online despite damage, because it is the only voter. */
+        /** The replica is online despite damage, because it is the only voter. */
         DAMAGED,
-        /** It is offline. */
+        /** The replica is offline. */
         OFFLINE,
         /** The request has failed. */
         FAILED

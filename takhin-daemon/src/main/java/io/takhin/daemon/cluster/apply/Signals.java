@@ -93,18 +93,24 @@ public final class Signals {
         return Subscription.await(this::onCluster, result, deadlineNanos, time);
     }
 
-    /** To be called after one of them may have changed. Calls the listeners. */
+    /**
+     * Calls the cluster listeners. To be called after the leaders, the members or this node's readiness may have
+     * changed.
+     */
     public void clusterChanged() {
         unsettled();
         clusterPolled();
     }
 
-    /** Calls the same listeners after a poll that has shown no more than progress, such as new commit indexes. */
+    /** Calls the cluster listeners after a poll that has shown only progress, such as new commit indexes. */
     public void clusterPolled() {
         cluster.forEach(Runnable::run);
     }
 
-    /** To be called again and again while something in the cluster is wrong or in progress. */
+    /**
+     * Keeps the cluster from counting as at rest. To be called repeatedly while something in the cluster is wrong or in
+     * progress.
+     */
     public void unsettled() {
         unsettledNanos = time.nanoTime();
     }

@@ -65,8 +65,9 @@ final class SnapshotInstaller {
     }
 
     /**
-     * Whether an earlier data group has opened a partition's log on this node, whose snapshot may still name its
-     * records. They are those of the leader, unless a recovery may have used their offsets again.
+     * Whether the existing log of a partition can be continued. That requires that an earlier data group, whose
+     * snapshot may still include the records, has opened the log on this node. The records equal the leader's, unless a
+     * recovery may have reused their offsets.
      */
     private boolean continuesLog(DataGroupImage target, PartitionId id) {
         var generation = target.generation(id);
@@ -95,7 +96,7 @@ final class SnapshotInstaller {
     }
 
     private void copy(PartitionId id, DataGroupImage target, RaftGroupMachine.Source leader) throws IOException {
-        // A later data group may have taken it over while the other partitions were copied.
+        // A later data group may have taken over this partition while the other partitions were copied.
         if (replicas.isOffline(id) || !replicas.owns(target, id)) {
             return;
         }

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Copies a snapshot between nodes. One that is too large for a message is cut off, and the receiver requests the rest
- * in parts. Its checksum shows whether they all belong to the same snapshot.
+ * Copies a snapshot between nodes. If it is too large for one message, the reply has only its start, and the receiver
+ * requests the rest in parts. The checksum shows whether all parts belong to the same snapshot.
  */
 public final class SnapshotTransfer {
     private SnapshotTransfer() {}

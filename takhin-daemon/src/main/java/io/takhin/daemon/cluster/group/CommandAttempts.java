@@ -19,7 +19,7 @@ record CommandAttempts(
         RaftGroupClient.RefusedAgain refusedAgain,
         NodeTime time) {
 
-    /** {@code tooLate} is the outcome at the deadline if no answer was lost. */
+    /** Makes the first attempt. {@code tooLate} is the outcome at the deadline if no reply was lost. */
     CompletableFuture<Outcome<CommandReply>> first(Outcome<CommandReply> tooLate) {
         return next(tooLate, false);
     }

@@ -91,13 +91,14 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     }
 
     @Override
-    public boolean isGivenUp() {
+    public boolean isRemoved() {
         return machine().copies().hasEnded();
     }
 
     @Override
     Optional<String> fence() {
-        // The lease is checked first: one that is renewed in between would hide the metadata that it has brought.
+        // The lease is checked before the metadata. In the other order, a renewal between the checks would hide the
+        // newer metadata that came with it.
         if (lease.hasExpired()) {
             return Optional.of("node " + nodeId() + " has lost contact with the metadata leader");
         }
@@ -171,7 +172,8 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         var state = machine().image().partition(partition);
         long adoptedIndex = machine().adoptedIndex();
         if (adoptedIndex != seenAdoptedIndex) {
-            // For its partitions a handover is like an election: the source has refused batches.
+            // For the partitions that move, a handover is like an election: the previous data group has refused
+            // batches.
             electedNanos = time().nanoTime();
             seenAdoptedIndex = adoptedIndex;
         }
@@ -229,7 +231,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
      */
     public void maintain() {
         maintenance().expire();
-        uploads().expire();
+        forwardedEntries().expire();
         followers().stream()
                 .filter(follower -> follower.silentMs() < SILENT_MS_MAX)
                 .forEach(follower -> snapshotter().extendFor(follower.matchIndex()));
@@ -238,8 +240,8 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     }
 
     /**
-     * An index that includes the present members and all handovers. Before a replica has applied it, it can't know
-     * whether it lacks records.
+     * Returns a log index that is at or after the current configuration entry and all handovers. Until a replica has
+     * applied that index, it can't know whether it lacks records.
      */
     public long settledIndex() {
         long snapshotted =

@@ -22,7 +22,7 @@ interface LeaderAccess {
     boolean leads();
 
     /** Whether the replica that this object accesses has been removed, so that retries are useless. */
-    default boolean isGivenUp() {
+    default boolean isRemoved() {
         return false;
     }
 

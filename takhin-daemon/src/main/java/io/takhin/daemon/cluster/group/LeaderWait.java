@@ -20,12 +20,14 @@ public final class LeaderWait {
     private static final Duration WAIT = Duration.ofSeconds(1);
 
     /**
-     * A separate executor: the thread that reports a new leader has an election to finish, and many requests may be
-     * waiting.
+     * Sends the delayed responses. It is a separate executor, because the thread that reports a new leader has an
+     * election to finish, and many requests may be waiting.
      */
     private final Executor answers;
 
-    /** A separate executor after a timeout as well, because all timeouts share one thread. */
+    /**
+     * Ends the wait after the timeout. It too hands off to a separate executor, because all timeouts share one thread.
+     */
     private final Executor timeout;
 
     private final int self;
@@ -43,8 +45,8 @@ public final class LeaderWait {
     }
 
     /**
-     * Returns a future with the same outcome. If that says that this node does not lead, and no other leader is known,
-     * it is delayed until one is.
+     * Returns a future with the same outcome as {@code answer}. If the outcome is that this node does not lead, and no
+     * other leader is known, the future is delayed until a leader is known.
      */
     public <T> CompletableFuture<Outcome<T>> awaited(CompletableFuture<Outcome<T>> answer) {
         return answer.thenCompose(outcome -> {

@@ -10,9 +10,9 @@ import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.apply.RaftGroupMachine;
 import io.takhin.raft.group.RaftReplica;
-import io.takhin.raft.loss.LogDoubt;
 import io.takhin.raft.loss.LogIntegrity;
 import io.takhin.raft.loss.LogReport;
+import io.takhin.raft.loss.SuspectedLoss;
 import io.takhin.raft.loss.VotingRule;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,9 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves the doubts of this node's replicas about the ends of their Raft logs, by applying the {@link VotingRule} to
- * the reports of the other voters. Reports the Raft groups that have to wait, and replicas that contradict their
- * leader.
+ * Determines whether the suspect Raft logs of this node's replicas have lost entries, by applying the
+ * {@link VotingRule} to the reports of the other voters. Reports the Raft groups that have to wait, and replicas that
+ * contradict their leader.
  */
 public final class LostEntries {
 
@@ -41,7 +41,10 @@ public final class LostEntries {
 
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The other voters may elect a leader without this node, which takes less than this. */
+    /**
+     * A suspect log is reported only after this time without a leader. The other voters may elect a leader without this
+     * node, which takes less time.
+     */
     private static final long ELECTION_MS = 4000;
 
     private static final String ACCEPTANCE = "run takhin recover";
@@ -50,12 +53,15 @@ public final class LostEntries {
     private final Peers peers;
     private final Path directory;
 
-    /** The voters that the last reports named, since this node may have lost a configuration. {@link #run} owns it. */
+    /**
+     * The voters that the last reports named. They are kept because this node may have lost a configuration entry. Only
+     * {@link #run} accesses this field.
+     */
     private Map<String, List<RaftMember>> reportedVoters = Map.of();
 
     private volatile Map<String, Health.Reason> problems = Map.of();
 
-    /** For the node with this data directory. */
+    /** Creates an instance for the node with this data directory. */
     public LostEntries(RaftGroups groups, Peers peers, Path directory) {
         this.groups = groups;
         this.peers = peers;
@@ -72,7 +78,9 @@ public final class LostEntries {
         return List.copyOf(problems.keySet());
     }
 
-    /** To be called periodically, by one thread at a time. Sends requests and blocks only while there is a doubt. */
+    /**
+     * To be called periodically, by one thread at a time. Sends requests and blocks only while a Raft log is suspect.
+     */
     public void run() {
         var found = new TreeMap<String, Health.Reason>();
         var requests = new LinkedHashMap<RaftReplica, List<CompletableFuture<byte[]>>>();
@@ -80,7 +88,7 @@ public final class LostEntries {
                 .forEach(group -> group.integrity().ifPresent(log -> {
                     attempt(group, log::update);
                     log.contradicted().ifPresent(entry -> found.put(group.name(), contradiction(group, entry)));
-                    log.doubt().ifPresent(_ -> requests.put(group, request(group)));
+                    log.suspectedLoss().ifPresent(_ -> requests.put(group, request(group)));
                 }));
         var voters = new HashMap<String, List<RaftMember>>();
         long deadline = groups.time().nanoTime() + REPORT_TIMEOUT.toNanos();
@@ -95,8 +103,8 @@ public final class LostEntries {
                             reports.stream()
                                     .flatMap(report -> report.voters().stream())
                                     .toList());
-                    log.doubt()
-                            .flatMap(doubt -> review(group, log, doubt, reports))
+                    log.suspectedLoss()
+                            .flatMap(suspectedLoss -> review(group, log, suspectedLoss, reports))
                             .filter(_ -> group.leaderlessMs() >= ELECTION_MS)
                             .ifPresent(
                                     text -> found.putIfAbsent(group.name(), Problem.RAFT_LOG_INCOMPLETE.reason(text)));
@@ -135,9 +143,10 @@ public final class LostEntries {
         return Optional.empty();
     }
 
-    /** Returns why the doubt remains, for users. */
-    private Optional<String> review(RaftReplica group, LogIntegrity log, LogDoubt doubt, List<LogReport> reports) {
-        return switch (VotingRule.review(doubt, reports)) {
+    /** Applies the voting rule, and returns a message for users if the log has to remain suspect. */
+    private Optional<String> review(
+            RaftReplica group, LogIntegrity log, SuspectedLoss suspectedLoss, List<LogReport> reports) {
+        return switch (VotingRule.review(suspectedLoss, reports)) {
             case VotingRule.Complete(var at) -> {
                 attempt(group, () -> log.bound(at));
                 yield Optional.empty();
@@ -147,11 +156,13 @@ public final class LostEntries {
                         .map(id -> "node " + id)
                         .reduce((one, other) -> one + " and " + other)
                         .map(absent -> group.name() + " waits for " + absent
-                                + ", which may have the only copy of acknowledged entries, since " + doubt.cause()
+                                + ", which may have the only copy of acknowledged entries, since "
+                                + suspectedLoss.cause()
                                 + ". Start " + absent + "; or, to accept the loss, " + ACCEPTANCE);
             case VotingRule.Lost(var after) ->
                 Optional.of(group.name() + " has lost its entries from " + (after.index() + 1)
-                        + " on: the log of each voter is damaged or ends there or before; here, " + doubt.cause()
+                        + " on: the log of each voter is damaged or ends there or before; here, "
+                        + suspectedLoss.cause()
                         + ". To accept the loss, " + ACCEPTANCE);
         };
     }
@@ -162,7 +173,7 @@ public final class LostEntries {
                         + ", which were committed, and " + directory + " may have their only copy. To return to them,"
                         + " and lose what the other nodes have written"
                         + " since, stop those and run takhin recover on"
-                        + " this one. To give them up, that is, "
+                        + " this one. To discard them, that is, "
                         + NodeFiles.nextStep(directory));
     }
 

@@ -5,11 +5,11 @@ import io.takhin.daemon.port.NodeTime;
 import java.time.Duration;
 
 /**
- * Limits how long the data groups of a node acknowledge entries by outdated metadata. A data group can have its
- * majority among nodes that are paused or disconnected from the metadata group, and those don't learn that it has been
- * replaced. So they stop when their lease expires, and a recovery waits for that. Each linearizable read of the
- * metadata renews the lease from the time at which it began, so a reply that arrives after a pause does not.
- * Thread-safe.
+ * Limits how long the data groups of a node acknowledge entries based on outdated metadata. A data group can have its
+ * majority among nodes that are paused or disconnected from the metadata group, and those nodes don't learn that the
+ * data group has been replaced. So they stop acknowledging when their lease expires, and a recovery waits for the
+ * expiry. Each linearizable read of the metadata renews the lease from the time at which it began, so a reply that
+ * arrives after a pause does not renew it. Thread-safe.
  */
 public final class MetadataLease {
 

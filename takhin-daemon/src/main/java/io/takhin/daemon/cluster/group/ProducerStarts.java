@@ -27,7 +27,9 @@ final class ProducerStarts {
 
     private final LongSupplier nanos;
 
-    /** Until when later batches are refused. The oldest entries are dropped. */
+    /**
+     * For each producer and partition, the time until which later batches are refused. The oldest entries are dropped.
+     */
     private final Map<Start, Long> refusedUntil = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Start, Long> eldest) {

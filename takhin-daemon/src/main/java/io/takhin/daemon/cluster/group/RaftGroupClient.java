@@ -70,7 +70,10 @@ public final class RaftGroupClient {
         return command(command, timeout, UNKNOWN);
     }
 
-    /** The same for a caller that can tell whether a refused command had succeeded before. */
+    /**
+     * Applies a command, and sends it again if a reply is lost. If the retry is refused, {@code refusedAgain} decides
+     * whether an earlier attempt had succeeded.
+     */
     public CompletableFuture<Outcome<CommandReply>> command(
             ByteBuffer command, Duration timeout, RefusedAgain refusedAgain) {
         long deadlineNanos = time.nanoTime() + timeout.toNanos();
@@ -88,7 +91,10 @@ public final class RaftGroupClient {
         return send(List.of(entry), timeout);
     }
 
-    /** The same for an entry that consists of several buffers; a large one is not copied as a whole. */
+    /**
+     * Proposes an entry that consists of several buffers; a large entry is not copied as a whole. It is sent again only
+     * while it is certainly not in the log.
+     */
     public CompletableFuture<Outcome<byte[]>> send(List<ByteBuffer> entry, Duration timeout) {
         return send(entry, time.nanoTime() + timeout.toNanos());
     }
@@ -97,7 +103,7 @@ public final class RaftGroupClient {
         return once(entry)
                 .thenCompose(outcome -> outcome instanceof Outcome.Rejected<byte[]>(var rejection)
                                 && isForLater(rejection)
-                                && !group.isGivenUp()
+                                && !group.isRemoved()
                         ? later(time, () -> send(entry, deadlineNanos), deadlineNanos, noLeader())
                         : CompletableFuture.completedFuture(outcome));
     }
@@ -166,7 +172,7 @@ public final class RaftGroupClient {
         return time.completeOnTimeout(group.awaitCommitted(left), false, left)
                 .thenCompose(done -> done
                         ? CompletableFuture.completedFuture(confirmed(startNanos))
-                        : group.isGivenUp()
+                        : group.isRemoved()
                                 ? CompletableFuture.completedFuture(this.<Boolean>noLeader())
                                 : later(time, () -> barrier(deadlineNanos), deadlineNanos, this.<Boolean>noLeader()));
     }

@@ -105,7 +105,7 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
     }
 
     /** Collects large entries that other nodes forward. */
-    public final ForwardedEntries uploads() {
+    public final ForwardedEntries forwardedEntries() {
         return uploads;
     }
 
@@ -121,8 +121,9 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
     }
 
     /**
-     * Why this replica must not acknowledge entries: the metadata has given up its Raft group, or may have. The group
-     * can still elect a leader if lost nodes return, but what it commits then may never reach its replacement.
+     * Returns why this replica must not acknowledge entries: according to the metadata its Raft group is abandoned, or
+     * may be. The Raft group can still elect a leader if lost nodes return, but what it commits then may never reach
+     * its replacement.
      */
     Optional<String> fence() {
         return Optional.empty();
@@ -157,14 +158,15 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
             long index = membershipIndex();
             var standbys = standbys();
             var members = new Membership(addresses(voters()), addresses(learners()));
-            // A standby that was read half before and half after a change would seem to have left the cluster.
+            // The reads are repeated if the configuration changed in between. Otherwise a standby could seem to have
+            // left the cluster.
             if (index == membershipIndex()) {
                 return members.withVotes(standbys);
             }
         }
     }
 
-    /** The voters according to that entry, with its index. */
+    /** The voters according to the last configuration entry in this node's log, with the index of that entry. */
     public final Voters configuration() {
         return new Voters(
                 membershipIndex(), voters().stream().map(RaftMember::id).toList());

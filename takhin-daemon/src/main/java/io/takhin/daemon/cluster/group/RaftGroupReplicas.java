@@ -144,9 +144,10 @@ public final class RaftGroupReplicas {
                 images.values(),
                 snapshots.values().stream().collect(Collectors.toMap(DataSnapshot::group, DataSnapshot::incomplete)),
                 progress);
-        replicas.store().follow(RemovalRule.always(RemovalRule.Need.IN_DOUBT));
+        replicas.store().follow(RemovalRule.always(RemovalRule.Need.MAY_BE_LAST_COPY));
         images.forEach(DataGroup::load);
-        // The replay and a recovery remove records too. With other replicas, their space is needed for the copies.
+        // The replay and a recovery remove records too. Those are kept only if they may be the last copy; otherwise
+        // their space is needed for copying from other replicas.
         replicas.store().keepTruncated(lastCopy);
     }
 

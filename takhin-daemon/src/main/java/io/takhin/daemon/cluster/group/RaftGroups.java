@@ -55,7 +55,7 @@ public final class RaftGroups {
     private final MetadataLease lease;
     private final Function<RaftGroupReplica<DataGroup>, DataGroupMember> members;
 
-    /** The groups whose replicas the node's server runs. */
+    /** Wraps the Raft groups whose replicas run in the node's Raft server. */
     public RaftGroups(
             RaftGroupReplicas replicas,
             RaftNode node,
@@ -83,18 +83,18 @@ public final class RaftGroups {
                 replicas.signals(),
                 replicas.replicas(),
                 producers,
-                number -> image().control().isGivenUp(number),
+                number -> image().control().isAbandoned(number),
                 lease);
         replicas.data().forEach(this::add);
 
         this.replicas = replicas.replicas();
         this.signals = replicas.signals();
-        this.replicas.movesIf(topic -> image().topic(topic).isPresent());
+        this.replicas.setMovableTest(topic -> image().topic(topic).isPresent());
         this.replicas.offline().replicatedIf(this::isReplicated);
         this.replicas.lossAcceptedIf(id -> image().topic(id.topicId())
                 .filter(topic -> id.partition() < topic.partitionCount())
                 .flatMap(topic -> image().control().placed(topic.groups().get(id.partition())))
-                .filter(placement -> placement.isGivenUp() && placement.has(node.nodeId()))
+                .filter(placement -> placement.isAbandoned() && placement.has(node.nodeId()))
                 .isPresent());
     }
 
@@ -218,8 +218,8 @@ public final class RaftGroups {
     }
 
     /**
-     * The index up to which each data group is applied here, by name; without those that lack records on this node, or
-     * would after a crash.
+     * The last applied index of each data group on this node, by name. Omits data groups that lack records on this
+     * node, or would after a crash.
      */
     public Map<String, Long> complete() {
         var complete = new HashMap<String, Long>();
@@ -242,9 +242,9 @@ public final class RaftGroups {
     }
 
     /** The names of the groups whose logs may lack entries that this node has acknowledged. */
-    public List<String> inDoubt() {
-        return all().filter(
-                        group -> group.integrity().flatMap(LogIntegrity::doubt).isPresent())
+    public List<String> suspectLogs() {
+        return all().filter(group ->
+                        group.integrity().flatMap(LogIntegrity::suspectedLoss).isPresent())
                 .map(RaftReplica::name)
                 .toList();
     }

@@ -16,7 +16,10 @@ import java.util.function.BooleanSupplier;
  */
 public final class StartupCatchUp {
 
-    /** Each attempt waits for the leader's commit index at its beginning, so a repeated one has more to wait for. */
+    /**
+     * The timeout of one attempt. Each attempt waits for the commit index that the leader had when the attempt began,
+     * so a retry has more entries to wait for.
+     */
     private static final Duration ATTEMPT = RaftSettings.READ_TIMEOUT;
 
     private final RaftGroups groups;

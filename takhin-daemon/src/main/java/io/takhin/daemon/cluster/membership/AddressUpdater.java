@@ -1,7 +1,10 @@
 package io.takhin.daemon.cluster.membership;
 
 import io.takhin.common.config.HostPort;
+import io.takhin.daemon.cluster.admission.PeerRegistry;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -32,7 +35,7 @@ public record AddressUpdater(
     private static final String ID_PREFIX = "addresses-";
 
     /** Whether the membership change with this id only updates addresses. */
-    static boolean isUpdate(String changeId) {
+    public static boolean isUpdate(String changeId) {
         return changeId.startsWith(ID_PREFIX);
     }
 
@@ -95,8 +98,8 @@ public record AddressUpdater(
     }
 
     /**
-     * Behind NAT, this node can be wrong about its own address, so another member must have reached it there. A single
-     * node needs no such witness to give up a loopback address.
+     * Whether this node's own new address is confirmed. Behind NAT, a node can be wrong about its address, so another
+     * member must have reached it there. A single node needs no confirmation to replace a loopback address.
      */
     private boolean isConfirmed(NodeAddress recorded, NodeAddress reported) {
         return groups.metadata().membership().all().count() == 1

@@ -1,6 +1,10 @@
 package io.takhin.daemon.cluster.membership;
 
+import io.takhin.daemon.cluster.admission.JoinClient;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
+import io.takhin.daemon.cluster.group.Successors;
+import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -18,14 +22,14 @@ import org.slf4j.LoggerFactory;
  * of a member changes. Replicas of data groups reach a node after it has joined, and leave it before it is removed;
  * that is the work of {@code MemberDriver}.
  *
- * <p>A change is a list of steps, and each step names the next membership. A leader that has no vote in it transfers
- * its leadership first. When the membership is committed, the driver proposes {@code AdvanceChange}, which starts the
- * next step or ends the change.
+ * <p>A change is a list of steps, and each step names the next membership. A leader that has no vote in that membership
+ * transfers its leadership first. When the membership is committed, the driver proposes {@code AdvanceChange}, which
+ * starts the next step or ends the change.
  *
  * <p>A change may have a deadline; 0 means that it has none. If it is not complete by then, the driver proposes
  * {@code RollBackChange}. The goal then becomes the change's fallback membership, which is reached in the same way. A
- * rollback has no deadline. It makes a leader step down that is still adding the new node, because Ratis can't cancel
- * that otherwise.
+ * rollback has no deadline. If the leader is still adding the new node, the rollback makes it step down, because Ratis
+ * has no other way to cancel the addition.
  *
  * <p>A change blocks all others and the repair of replicas. So it is abandoned, with the members that it has reached,
  * when a node that it adds has been down for a minute.
@@ -43,8 +47,9 @@ public final class ChangeDriver {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * During a rollback, a leader that fails to change its members is assumed to be still staging a node, and is made
-     * to step down. This is the minimum time from the start of the rollback, or the previous step-down, until then.
+     * The minimum time from the start of a rollback, or from the previous step-down, to the next step-down. During a
+     * rollback, a leader that fails to change its members is assumed to be still staging a node, and is made to step
+     * down.
      */
     private static final long STEP_DOWN_INTERVAL_NANOS = 2_000_000_000L;
 
@@ -94,7 +99,8 @@ public final class ChangeDriver {
 
     /** Advances the change; returns whether a step was completed, so that the next one can start immediately. */
     private boolean drive(MembershipChange change) {
-        // A node that is out already has exited, and can't be added back.
+        // A change that has reached its final membership is not rolled back: a removed node has already exited, and
+        // can't be added back.
         boolean reached = change.isAtLast() && group.membership().equals(change.goal());
         if (!reached && !change.rollingBack() && change.deadlineMs() > 0 && clock.millis() > change.deadlineMs()) {
             LOG.atWarn().addKeyValue("change", change.what()).log("A membership change is being rolled back");
@@ -162,7 +168,10 @@ public final class ChangeDriver {
         }
     }
 
-    /** A voter that stays and can take over. Those that are not drained are preferred, then those that are ready. */
+    /**
+     * A voter that remains in the goal membership and can take over the leadership. Voters that are not drained are
+     * preferred, then voters that are ready to lead.
+     */
     private int successor(Membership goal) throws IOException {
         var drained = metadata.control().drained();
         var possible = metadata.voters().stream()
@@ -177,8 +186,8 @@ public final class ChangeDriver {
     }
 
     /**
-     * During a rollback, makes a leader step down that is still staging the new node. Ratis has no other way to cancel
-     * that, and the node would otherwise join after the rollback.
+     * During a rollback, makes the leader step down if it is still staging the new node. Ratis has no other way to
+     * cancel the staging, and the node would otherwise join after the rollback.
      */
     private void cancelStaging(RaftMember leader, MembershipChange change) {
         if (change.rollingBack() && group.time().nanoTime() - sinceNanos >= STEP_DOWN_INTERVAL_NANOS) {

@@ -44,13 +44,13 @@ record ChangeForecast(
                 joining > 0
                         ? List.of()
                         : leaving.stream()
-                                .flatMap(id -> outlook.keepingOn(id).stream())
+                                .flatMap(id -> outlook.obstaclesToEmptying(id).stream())
                                 .distinct()
                                 .toList(),
                 leaving.isEmpty()
                         ? List.of()
                         : Stream.concat(
-                                        outlook.shrinking(joining).stream(),
+                                        outlook.underReplicatedAfterEmptying(joining).stream(),
                                         joining > 0 ? Stream.empty() : outlook.vacatedRacks(leaving).stream())
                                 .toList());
     }

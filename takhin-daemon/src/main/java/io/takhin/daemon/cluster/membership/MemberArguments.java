@@ -8,12 +8,12 @@ import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
 
 /** The arguments of operator requests that name members. Invalid ones cause a {@link TakhinException}. */
-final class MemberArguments {
+public final class MemberArguments {
 
     private MemberArguments() {}
 
     /** A node id, 0 or more. */
-    static int id(String text) {
+    public static int id(String text) {
         try {
             int id = Integer.parseInt(text);
             if (id >= 0) {
@@ -34,7 +34,7 @@ final class MemberArguments {
         }
     }
 
-    static NodeAddress member(Membership members, int id) {
+    public static NodeAddress member(Membership members, int id) {
         return members.member(id)
                 .orElseThrow(() -> new TakhinException(
                         AdminError.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")

@@ -1,7 +1,12 @@
 package io.takhin.daemon.cluster.membership;
 
 import io.takhin.common.admin.member.NodeList;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
+import io.takhin.daemon.cluster.status.FollowerLag;
+import io.takhin.daemon.cluster.status.MemberMonitor;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.NodeAddress;

@@ -149,7 +149,7 @@ record MembershipPlan(
         return new MembershipPlan(what, before, fallback, steps.subList(0, count), lines.subList(0, count), joining);
     }
 
-    /** Whether it removes voters, and first adds or promotes the nodes that their replicas move to. */
+    /** Whether the plan removes voters, and first adds or promotes the nodes that take over their replicas. */
     boolean replaces() {
         return !leaving().isEmpty() && steps.size() > leaving().size();
     }
@@ -185,7 +185,10 @@ record MembershipPlan(
         return steps.isEmpty() ? before : steps.getLast();
     }
 
-    /** Refuses a joining node at the address of a live member, which has moved away. It may replace a dead one. */
+    /**
+     * Refuses a joining node whose address is still recorded for a live member that has moved elsewhere. It may take
+     * the address of a dead member.
+     */
     void refuseTakenAddress(NodeAddress node, IntPredicate alive) {
         before.all()
                 .filter(member -> member.raft().equals(node.raft()) && alive.test(member.id()))

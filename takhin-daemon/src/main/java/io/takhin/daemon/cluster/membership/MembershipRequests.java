@@ -10,74 +10,158 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Turns the requests that change the members into plans for the {@link PlanExecutor}. Blocks the caller. */
-public record MembershipRequests(PlanExecutor plans) {
+/**
+ * Handles {@code add-voter}, {@code add-learner}, {@code promote}, {@code remove-server} and {@code set-voters}. Each
+ * request becomes a function from the current members to a {@link MembershipPlan}, because the {@link PlanExecutor}
+ * plans again whenever another request has changed the members. Blocks the caller until the change is complete or the
+ * timeout has passed. Each request runs within {@link RequestProgress#reporting}, which adds the steps that have taken
+ * effect to an error.
+ */
+public record MembershipRequests(PlanExecutor executor) {
 
-    /** Adds a node. A member that has returned with an empty directory is removed first, since it must not vote. */
+    /**
+     * Adds a node, and waits until a new voter has the replicas that data groups were missing. If the node is a member
+     * already but has returned with an empty directory, it is removed first, because it has forgotten its votes.
+     */
     public MembershipReply add(NodeAdd.Request request, Duration timeout) {
-        var how = new RequestProgress(request.dryRun(), false, plans.group().time(), timeout);
-        return how.reporting(() -> add(request, how));
-    }
-
-    private MembershipReply add(NodeAdd.Request request, RequestProgress how) {
-        long deadline = how.deadline;
         var node = new NodeAddress(MemberArguments.id(request.id()), MemberArguments.address(request.address()));
         Function<Membership, MembershipPlan> addition =
-                before -> MembershipPlan.add(before, node, request.learner(), request.keepLearner());
-        plans.metadata().refresh(how.left());
-        var running = plans.metadata().control().change();
-        var members = running == null ? plans.group().membership() : running.before();
-        if (members.all().noneMatch(node::equals) || !isEmpty(node, how.left().dividedBy(2))) {
-            return replicated(plans.run(addition, how), List.of(node.id()), deadline);
+                members -> MembershipPlan.add(members, node, request.learner(), request.keepLearner());
+        var progress = begin(request.dryRun(), false, timeout);
+        return progress.reporting(() -> {
+            var members = settledMembers(progress);
+            // Half of the time is kept for the change itself.
+            return members.all().anyMatch(node::equals)
+                            && hasLostItsData(node, progress.left().dividedBy(2))
+                    ? replace(node, members, addition, progress)
+                    : addAndAwaitReplicas(node.id(), addition, progress);
+        });
+    }
+
+    /** Makes a learner a voter. */
+    public MembershipReply promote(NodeMakeVoter.Request request, Duration timeout) {
+        int id = MemberArguments.id(request.id());
+        if (executor.group().standbys().contains(id)) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            "node " + id + " is a standby: the cluster chooses the voters of the metadata by rack")
+                    .withHint("it gets a vote by itself when one is needed; see the racks with: takhin node list -o"
+                            + " wide");
         }
-        var removed = plans.run(before -> removalOfEmpty(before, node, how), how);
-        var added = how.dryRun
-                ? plans.reply(
-                        true,
-                        ChangeForecast.of(addition.apply(members.without(node.id())), plans.emptying(), plans.votes()))
-                : replicated(plans.run(addition, how), List.of(node.id()), deadline);
+        var progress = begin(request.dryRun(), false, timeout);
+        return progress.reporting(
+                () -> addAndAwaitReplicas(id, members -> MembershipPlan.promote(members, id), progress));
+    }
+
+    /** Moves the replicas of a node to other nodes, and removes the node. */
+    public MembershipReply remove(NodeRemove.Request request, Duration timeout) {
+        int id = MemberArguments.id(request.id());
+        boolean ifExists = Boolean.TRUE.equals(request.ifExists());
+        var progress = begin(request.dryRun(), false, timeout);
+        return progress.reporting(
+                () -> executor.run(members -> MembershipPlan.remove(members, id, ifExists), progress));
+    }
+
+    /** Changes the set of voters. Unlike the other requests, the change is not rolled back after the timeout. */
+    public MembershipReply setVoters(NodeSetVoters.Request request, Duration timeout) {
+        Function<Membership, MembershipPlan> change = members -> MembershipPlan.setVoters(
+                members,
+                request.ids().stream()
+                        .map(word -> MemberArguments.named(members, word))
+                        .toList());
+        var progress = begin(request.dryRun(), true, timeout);
+        return progress.reporting(() -> {
+            var reply = executor.run(change, progress);
+            executor.metadata().voters().forEach(id -> awaitMissingReplicas(id, progress));
+            return reply;
+        });
+    }
+
+    private RequestProgress begin(boolean dryRun, boolean continuesAfterDeadline, Duration timeout) {
+        return new RequestProgress(
+                dryRun, continuesAfterDeadline, executor.group().time(), timeout);
+    }
+
+    /** The members after the last completed change. A change that is in progress may still be rolled back. */
+    private Membership settledMembers(RequestProgress progress) {
+        executor.metadata().refresh(progress.left());
+        var running = executor.metadata().control().change();
+        return running == null ? executor.group().membership() : running.before();
+    }
+
+    private MembershipReply addAndAwaitReplicas(
+            int id, Function<Membership, MembershipPlan> addition, RequestProgress progress) {
+        var reply = executor.run(addition, progress);
+        awaitMissingReplicas(id, progress);
+        return reply;
+    }
+
+    /**
+     * Waits until the data groups that lacked a replica have one on this voter. Only then is the tolerance in the reply
+     * true.
+     */
+    private void awaitMissingReplicas(int id, RequestProgress progress) {
+        if (!progress.dryRun && executor.group().membership().votes(id)) {
+            executor.emptying().awaitMissingReplicas(id, progress.deadline);
+        }
+    }
+
+    /** Removes a member that has lost its data and adds it again. The reply describes both changes as one. */
+    private MembershipReply replace(
+            NodeAddress node,
+            Membership members,
+            Function<Membership, MembershipPlan> addition,
+            RequestProgress progress) {
+        var removed = executor.run(current -> removalIfStillEmpty(current, node, progress), progress);
+        MembershipReply added;
+        if (progress.dryRun) {
+            // The member is still there, so the executor would find nothing to add, and only the removal has warnings.
+            var plan = addition.apply(members.without(node.id()));
+            added = executor.reply(true, ChangeForecast.of(plan, executor.emptying(), executor.votes()));
+        } else {
+            added = addAndAwaitReplicas(node.id(), addition, progress);
+        }
         return new MembershipReply(
-                how.dryRun,
+                progress.dryRun,
                 true,
                 added.index(),
                 removed.before(),
                 added.after(),
                 Stream.concat(removed.steps().stream(), added.steps().stream()).toList(),
-                how.dryRun ? removed.warnings() : added.warnings());
-    }
-
-    /** Another request may have replaced the member since it was found empty. */
-    private MembershipPlan removalOfEmpty(Membership before, NodeAddress node, RequestProgress how) {
-        boolean replaced = !how.isEmptying(node.id()) && !plans.joinClient().check(node, how.left());
-        return MembershipPlan.remove(replaced ? before.without(node.id()) : before, node.id(), true);
+                progress.dryRun ? removed.warnings() : added.warnings());
     }
 
     /**
-     * Whether a node without data answers at a member's address. Waits for one that is starting, and fails if the
-     * member is down.
+     * Plans the removal of a member that was found empty. If another operator's request has replaced the member since
+     * then, the plan has no steps, so that the new member stays.
      */
-    private boolean isEmpty(NodeAddress member, Duration timeout) {
-        long deadline = plans.group().time().nanoTime() + timeout.toNanos();
+    private MembershipPlan removalIfStillEmpty(Membership members, NodeAddress node, RequestProgress progress) {
+        // A member whose replicas this request is already moving away can't have been replaced.
+        boolean stillEmpty =
+                progress.isEmptying(node.id()) || executor.joinClient().check(node, progress.left());
+        return MembershipPlan.remove(stillEmpty ? members : members.without(node.id()), node.id(), true);
+    }
+
+    /**
+     * Whether the process at a member's address has an empty directory. Waits for a member that is starting.
+     *
+     * @throws TakhinException if the member is down, or runs without taking part in the cluster
+     */
+    private boolean hasLostItsData(NodeAddress member, Duration timeout) {
+        long deadline = executor.group().time().nanoTime() + timeout.toNanos();
         try {
-            boolean empty = plans.joinClient().check(member, timeout);
-            if (!empty
-                    && plans.signals()
-                            .await(() -> Optional.of(member.id()).filter(plans.monitor()::alive), deadline)
-                            .isEmpty()) {
-                throw TakhinException.of(
-                                ErrorCode.CONFLICT,
-                                "node " + member.id() + " is a member already, but the process at " + member.raft()
-                                        + " does not take part in the cluster")
-                        .withHint("for the reason, run takhin health");
+            if (executor.joinClient().check(member, timeout)) {
+                return true;
             }
-            return empty;
+            awaitAlive(member, deadline);
+            return false;
         } catch (TakhinException e) {
-            if (plans.monitor().alive(member.id())) {
+            // A member that takes part in the cluster has its data, whatever went wrong with the direct check.
+            if (executor.monitor().alive(member.id())) {
                 return false;
             }
             throw e.error().code() == ErrorCode.DEADLINE
@@ -87,48 +171,15 @@ public record MembershipRequests(PlanExecutor plans) {
         }
     }
 
-    /** Makes a learner a voter. */
-    public MembershipReply promote(NodeMakeVoter.Request request, Duration timeout) {
-        int id = MemberArguments.id(request.id());
-        if (plans.group().standbys().contains(id)) {
+    private void awaitAlive(NodeAddress member, long deadline) {
+        if (executor.signals()
+                .await(() -> Optional.of(member.id()).filter(executor.monitor()::alive), deadline)
+                .isEmpty()) {
             throw TakhinException.of(
-                            ErrorCode.REFUSED,
-                            "node " + id + " is a standby: the cluster chooses the voters of the metadata by rack")
-                    .withHint("it gets a vote by itself when one is needed; see the racks with: takhin node list -o"
-                            + " wide");
+                            ErrorCode.CONFLICT,
+                            "node " + member.id() + " is a member already, but the process at " + member.raft()
+                                    + " does not take part in the cluster")
+                    .withHint("for the reason, run takhin health");
         }
-        var how = new RequestProgress(request.dryRun(), false, plans.group().time(), timeout);
-        return how.reporting(() ->
-                replicated(plans.run(before -> MembershipPlan.promote(before, id), how), List.of(id), how.deadline));
-    }
-
-    /** Removes a node. */
-    public MembershipReply remove(NodeRemove.Request request, Duration timeout) {
-        int id = MemberArguments.id(request.id());
-        var how = new RequestProgress(request.dryRun(), false, plans.group().time(), timeout);
-        return how.reporting(() ->
-                plans.run(before -> MembershipPlan.remove(before, id, Boolean.TRUE.equals(request.ifExists())), how));
-    }
-
-    /** Changes the set of voters. */
-    public MembershipReply setVoters(NodeSetVoters.Request request, Duration timeout) {
-        var how = new RequestProgress(request.dryRun(), true, plans.group().time(), timeout);
-        Function<Membership, MembershipPlan> planner = before -> MembershipPlan.setVoters(
-                before,
-                request.ids().stream()
-                        .map(word -> MemberArguments.named(before, word))
-                        .toList());
-        return how.reporting(
-                () -> replicated(plans.run(planner, how), plans.metadata().voters(), how.deadline));
-    }
-
-    /** Returns the reply to a change once the data groups that lacked a replica have one on these nodes. */
-    private MembershipReply replicated(MembershipReply reply, List<Integer> nodes, long deadline) {
-        if (!reply.dryRun()) {
-            nodes.stream()
-                    .filter(plans.group().membership()::votes)
-                    .forEach(id -> plans.emptying().awaitMissingReplicas(id, deadline));
-        }
-        return reply;
     }
 }

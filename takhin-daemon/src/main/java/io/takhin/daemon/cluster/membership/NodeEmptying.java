@@ -5,8 +5,12 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.group.DataGroupMember;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
+import io.takhin.daemon.cluster.status.MemberMonitor;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Decision;
@@ -23,7 +27,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks whether the replicas of a node can move to other nodes, and waits until they have, or have reached a new one.
+ * Checks whether the replicas of a node can move to other nodes, and waits until they have moved, or until a new node
+ * has its replicas.
  *
  * @param outlooks returns the outlook for some metadata and the nodes as they are now
  */
@@ -38,7 +43,7 @@ public record NodeEmptying(
     private static final long REPORT_NANOS = 2_000_000_000L;
 
     /** The outlook if these nodes were being emptied as well. */
-    ReplicaOutlook outlook(List<Integer> emptied) {
+    public ReplicaOutlook outlook(List<Integer> emptied) {
         var image = metadata.image();
         for (int id : emptied) {
             if (MetadataMachine.decide(image, new MetadataCommand.DrainNode(id, true, true))
@@ -50,13 +55,15 @@ public record NodeEmptying(
     }
 
     /** Refuses to empty a node that stays a member, if no other node can take over its replicas. */
-    void refuse(int id) {
+    public void refuse(int id) {
         var control = metadata.control();
         refuseLostGroups(id);
         var outlook = outlook(List.of(id));
-        var obstacle = Stream.concat(outlook.shrinking(0).stream(), outlook.keepingOn(id).stream())
+        var obstacle = Stream.concat(
+                        outlook.underReplicatedAfterEmptying(0).stream(), outlook.obstaclesToEmptying(id).stream())
                 .findFirst();
-        // A node that is being emptied already continues as soon as it can, so the request waits with it.
+        // If the node is already being emptied, that continues once the obstacle is gone, so the request waits instead
+        // of failing.
         if (obstacle.isPresent() && !control.isEmptied(id)) {
             throw obstacle.get().refusal("node " + id + " can't be emptied");
         }
@@ -64,8 +71,8 @@ public record NodeEmptying(
 
     /**
      * Refuses to empty running nodes while another member is being emptied, if data groups would lose replicas: neither
-     * request was made with the other in mind. An unreachable node can always go, since the other request may be
-     * waiting for that.
+     * request was made with the other in mind. An unreachable node can always be removed, since the other request may
+     * be waiting for its removal.
      */
     void refuseOverlap(MembershipPlan plan, ClusterControl control) {
         var staying = plan.after().voters().stream().map(NodeAddress::id).toList();
@@ -92,7 +99,7 @@ public record NodeEmptying(
 
     /** Refuses to empty a node with a replica of partitions that have lost their majority: those can't move. */
     void refuseLostGroups(int id) {
-        var lost = outlook(List.of()).lostOn(id);
+        var lost = outlook(List.of()).lostMajoritiesOn(id);
         if (!lost.isEmpty()) {
             throw lost.getFirst().refusal("the replicas of node " + id + " can't move" + others(lost));
         }
@@ -121,7 +128,8 @@ public record NodeEmptying(
     }
 
     /**
-     * Waits until a new voter has the replicas that data groups lack, without which it would not replace a failed node.
+     * Waits until a new voter has received the replicas that data groups are missing. Until then, it does not replace a
+     * failed node.
      */
     void awaitMissingReplicas(int id, long deadline) {
         if (groups.signals()
@@ -130,7 +138,7 @@ public record NodeEmptying(
             return;
         }
         var names = waitingFor(id);
-        var obstacle = outlook(List.of()).unbalanced().stream().findFirst();
+        var obstacle = outlook(List.of()).obstaclesToBalance().stream().findFirst();
         throw new TakhinException(new AdminError(
                 ErrorCode.DEADLINE,
                 "node " + id + " is a voter now, but does not have its replica of " + String.join(", ", names)
@@ -146,7 +154,7 @@ public record NodeEmptying(
     /** The names of the data groups that lack a new node, or in which its vote does not count yet. */
     private List<String> waitingFor(int id) {
         var outlook = outlook(List.of());
-        var joining = outlook.used()
+        var joining = outlook.withPartitions()
                 .filter(set -> set.tolerance() >= 0
                         && set.members().contains(id)
                         && set.members().size() <= set.placement().replicas())
@@ -155,7 +163,7 @@ public record NodeEmptying(
                                 && !(group.isMembershipApplied()
                                         && group.electingVoters().nodes().contains(id)))
                         .isPresent());
-        return Stream.concat(outlook.waitingFor(id).stream(), joining)
+        return Stream.concat(outlook.needingReplicaOn(id).stream(), joining)
                 .map(ReplicaSet::name)
                 .toList();
     }
@@ -177,9 +185,9 @@ public record NodeEmptying(
     }
 
     /**
-     * Whether no data group has a node, or can still get it. A leader completes the addition of a member even if the
-     * move was cancelled meanwhile, and the members show that only afterwards. So each leader must know the present
-     * placement, and replicate nothing to the node.
+     * Whether no data group has a replica on a node, or can still add one. A leader completes the addition of a member
+     * even if the move was cancelled meanwhile, and the configuration shows the new member only afterwards. So each
+     * leader must know the current placement, and replicate nothing to the node.
      */
     private boolean isEmpty(int id) {
         return replicasOn(id).isEmpty()
@@ -205,7 +213,7 @@ public record NodeEmptying(
     }
 
     /** Waits until a node that is being emptied has no replicas of data groups. Fails if that is cancelled. */
-    void await(int id, long deadline) {
+    public void await(int id, long deadline) {
         var ended = groups.signals()
                 .await(
                         () -> Optional.of(id)
@@ -224,7 +232,7 @@ public record NodeEmptying(
         if (ended.isPresent()) {
             return;
         }
-        var obstacles = outlook(List.of()).keepingOn(id);
+        var obstacles = outlook(List.of()).obstaclesToEmptying(id);
         int count = replicasOn(id).size();
         var left = "node " + id
                 + (count == 0 ? " may still have replicas" : " still has replicas of " + count + " data groups");
@@ -241,7 +249,7 @@ public record NodeEmptying(
                         : obstacles.getFirst().nextStep() + "; then run the same command again" + cancel));
     }
 
-    /** Another request may see sooner that the node is empty. */
+    /** Whether the node has been or is being removed. Another request may have seen sooner that it is empty. */
     private boolean isRemoved(int id) {
         var change = metadata.control().change();
         return (change != null && change.removes(id))

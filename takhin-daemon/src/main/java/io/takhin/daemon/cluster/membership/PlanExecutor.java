@@ -6,9 +6,13 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.admission.JoinClient;
 import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.group.LostEntries;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
+import io.takhin.daemon.cluster.status.FollowerLag;
+import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.MemberMarks;
 import io.takhin.daemon.core.metadata.Membership;
@@ -45,25 +49,27 @@ public record PlanExecutor(
         LostEntries lostEntries,
         Clock clock) {
 
-    /** Takes steps until the members are as first planned, whether by this request or by another one. */
-    MembershipReply run(Function<Membership, MembershipPlan> planner, RequestProgress how) {
-        metadata.refresh(how.left());
-        var control = awaitTurn(change -> AddressUpdater.isUpdate(change.id()), how);
+    /**
+     * Takes steps until the membership matches the initial plan, whether this request or another one has changed it.
+     */
+    MembershipReply run(Function<Membership, MembershipPlan> planner, RequestProgress progress) {
+        metadata.refresh(progress.left());
+        var control = awaitTurn(change -> AddressUpdater.isUpdate(change.id()), progress);
         var first = planner.apply(members(control));
         var forecast = ChangeForecast.of(first, emptying, votes);
-        for (var plan = first; !step(plan, control, how); ) {
+        for (var plan = first; !step(plan, control, progress); ) {
             control = awaitTurn(
                     change -> !change.what().equals(first.what())
-                            && (how.hasBegun() || AddressUpdater.isUpdate(change.id())),
-                    how);
+                            && (progress.hasBegun() || AddressUpdater.isUpdate(change.id())),
+                    progress);
             if (control.change() == null && !group.isMembershipApplied()) {
-                // The members may be those of a change whose start this node has yet to apply.
-                metadata.refresh(how.left());
+                // The Raft configuration may already reflect a change whose start this node has yet to apply.
+                metadata.refresh(progress.left());
                 control = metadata.control();
             }
             var members = members(control);
             if (first.agree(members, first.after())) {
-                complete(plan, how);
+                complete(plan, progress);
                 break;
             }
             plan = planner.apply(members);
@@ -76,15 +82,18 @@ public record PlanExecutor(
                 forecast = ChangeForecast.of(plan, emptying, votes);
             }
         }
-        return reply(how.dryRun, forecast);
+        return reply(progress.dryRun, forecast);
     }
 
-    /** The state after the changes that the request waits for have ended, or at its deadline. */
-    private ClusterControl awaitTurn(Predicate<MembershipChange> awaited, RequestProgress how) {
+    /**
+     * Waits until no change that matches {@code awaited} is in progress, or until the deadline. Returns the state at
+     * that time.
+     */
+    private ClusterControl awaitTurn(Predicate<MembershipChange> awaited, RequestProgress progress) {
         return signals.await(
                         () -> Optional.of(metadata.control())
                                 .filter(now -> now.change() == null || !awaited.test(now.change())),
-                        how.deadline)
+                        progress.deadline)
                 .orElseGet(metadata::control);
     }
 
@@ -93,41 +102,45 @@ public record PlanExecutor(
         return running == null ? group.membership() : running.before();
     }
 
-    static TakhinException conflict(MembershipChange running) {
+    public static TakhinException conflict(MembershipChange running) {
         return TakhinException.of(ErrorCode.CONFLICT, "another membership change is in progress: " + running.what())
                 .withHint("see its progress with: takhin node list");
     }
 
-    /** Takes the next step of a plan. Returns whether it is complete; otherwise it has to be made again. */
-    private boolean step(MembershipPlan whole, ClusterControl control, RequestProgress how) {
-        var plan = whole.replaces() && !how.dryRun ? whole.withoutRemovals() : whole;
+    /** Takes the next step of a plan. Returns whether the plan is complete; otherwise the caller must plan again. */
+    private boolean step(MembershipPlan whole, ClusterControl control, RequestProgress progress) {
+        var plan = whole.replaces() && !progress.dryRun ? whole.withoutRemovals() : whole;
         var change = control.change();
         if (change == null) {
-            check(whole, plan, control, how);
-            if (how.dryRun || plan.steps().isEmpty()) {
+            check(whole, plan, control, progress);
+            if (progress.dryRun || plan.steps().isEmpty()) {
                 return true;
             }
-            if (!prepare(plan, control, how) || !start(plan, control, how)) {
+            if (!prepare(plan, control, progress) || !start(plan, control, progress)) {
                 return false;
             }
-        } else if (!plan.includes(change) || how.dryRun) {
+        } else if (!plan.includes(change) || progress.dryRun) {
             throw conflict(change);
-        } else if (hasFailed(change, plan, how.deadline)) {
-            // A repeated request waits for the earlier one's change, but has a deadline of its own.
-            metadata.refresh(how.left());
+        } else if (awaitFailed(change, plan, progress.deadline)) {
+            // A repeated request waits for the change of the earlier request. It has its own deadline, so it plans
+            // again if that change fails.
+            metadata.refresh(progress.left());
             return false;
         }
-        complete(plan, how);
+        complete(plan, progress);
         if (whole.replaces()) {
-            metadata.refresh(how.left());
+            metadata.refresh(progress.left());
         }
         return !whole.replaces();
     }
 
-    /** Refuses a plan, of which {@code next} is the part that one change carries out. Changes nothing. */
-    private void check(MembershipPlan whole, MembershipPlan next, ClusterControl control, RequestProgress how) {
+    /**
+     * Throws if a plan must be refused; changes nothing. {@code next} is the part of the plan that the next membership
+     * change carries out.
+     */
+    private void check(MembershipPlan whole, MembershipPlan next, ClusterControl control, RequestProgress progress) {
         var untouched =
-                whole.leaving().stream().filter(id -> !how.isEmptying(id)).toList();
+                whole.leaving().stream().filter(id -> !progress.isEmptying(id)).toList();
         untouched.forEach(emptying::refuseLostGroups);
         whole.leaving().forEach(this::refuseWhileEntriesAreMissing);
         next.refuseQuorumLoss(group.standbys(), monitor::alive);
@@ -139,44 +152,45 @@ public record PlanExecutor(
             emptying.refuseOverlap(whole, control);
         }
         for (var node : next.joining()) {
-            if (joinClient.check(node, how.left())) {
-                emptying.refuseFormerReplicas(node.id(), how.deadline);
+            if (joinClient.check(node, progress.left())) {
+                emptying.refuseFormerReplicas(node.id(), progress.deadline);
             }
             next.refuseTakenAddress(node, monitor::alive);
         }
     }
 
     /**
-     * Empties the nodes that leave, and clears the marks that earlier nodes have left under the ids of those that join.
-     * Returns whether there was nothing to do, so that the checks still hold.
+     * Empties the leaving nodes, and clears the drained and emptied marks that former nodes have left under the ids of
+     * joining nodes. Returns true if no mark had to change, so that the earlier checks still hold.
      */
-    private boolean prepare(MembershipPlan plan, ClusterControl control, RequestProgress how) {
+    private boolean prepare(MembershipPlan plan, ClusterControl control, RequestProgress progress) {
         for (var node : plan.joining()) {
             if (control.isEmptied(node.id()) || control.drained().contains(node.id())) {
-                var _ = mark(node.id(), false, control, how);
+                var _ = mark(node.id(), false, control, progress);
                 return false;
             }
         }
-        var next = plan.leaving().stream().filter(id -> !how.isEmptying(id)).findFirst();
-        if (next.isPresent() && mark(next.get(), true, control, how)) {
-            how.emptying(next.get());
+        var next =
+                plan.leaving().stream().filter(id -> !progress.isEmptying(id)).findFirst();
+        if (next.isPresent() && mark(next.get(), true, control, progress)) {
+            progress.emptying(next.get());
         }
-        // All are marked first, so that none of them gets replicas or is waited for.
-        if (plan.leaving().stream().allMatch(how::isEmptying)) {
-            plan.leaving().forEach(id -> emptying.await(id, how.deadline));
+        // All leaving nodes are marked first, so that none of them receives replicas or is waited for.
+        if (plan.leaving().stream().allMatch(progress::isEmptying)) {
+            plan.leaving().forEach(id -> emptying.await(id, progress.deadline));
         }
         return next.isEmpty();
     }
 
-    private boolean mark(int id, boolean emptied, ClusterControl control, RequestProgress how) {
+    private boolean mark(int id, boolean emptied, ClusterControl control, RequestProgress progress) {
         var checked = MemberMarks.of(control);
         return metadata.commandIfCurrent(
-                new MetadataCommand.DrainNode(id, emptied, emptied, checked), checked, signals, how.deadline);
+                new MetadataCommand.DrainNode(id, emptied, emptied, checked), checked, signals, progress.deadline);
     }
 
     /** Stores the change and waits for it. Returns false if another request came first. */
-    private boolean start(MembershipPlan plan, ClusterControl control, RequestProgress how) {
-        plan.joining().forEach(node -> joinClient.join(node, how.left()));
+    private boolean start(MembershipPlan plan, ClusterControl control, RequestProgress progress) {
+        plan.joining().forEach(node -> joinClient.join(node, progress.left()));
         var change = new MembershipChange(
                 UUID.randomUUID().toString(),
                 plan.what(),
@@ -185,13 +199,16 @@ public record PlanExecutor(
                 plan.before(),
                 plan.fallback(),
                 false,
-                how.continuesAfterDeadline ? 0 : rollbackAt(how.left()));
+                progress.continuesAfterDeadline ? 0 : rollbackAt(progress.left()));
         var checked = MemberMarks.of(control);
         if (!metadata.commandIfCurrent(
-                new MetadataCommand.StartChange(change, control.last(), checked), checked, signals, how.deadline)) {
+                new MetadataCommand.StartChange(change, control.last(), checked),
+                checked,
+                signals,
+                progress.deadline)) {
             return false;
         }
-        if (hasFailed(change, plan, how.deadline)) {
+        if (awaitFailed(change, plan, progress.deadline)) {
             throw failure(plan);
         }
         return true;
@@ -219,7 +236,7 @@ public record PlanExecutor(
     }
 
     /** Waits for the end of a change whose start this node has applied. */
-    private boolean hasFailed(MembershipChange change, MembershipPlan plan, long deadline) {
+    private boolean awaitFailed(MembershipChange change, MembershipPlan plan, long deadline) {
         var failed = signals.await(() -> result(change.id(), plan), deadline);
         if (failed.isPresent()) {
             return failed.get();
@@ -236,7 +253,7 @@ public record PlanExecutor(
     private Optional<Boolean> result(String id, MembershipPlan plan) {
         var control = metadata.control();
         if (!control.last().equals(id) && !MemberMarks.of(control).running().equals(id)) {
-            // A later change has ended too.
+            // A later change has ended too, so the result must be inferred from the current members.
             return Optional.of(!plan.agree(members(control), plan.after()));
         }
         // A removed node receives no more metadata, but the other members report the result.
@@ -248,7 +265,7 @@ public record PlanExecutor(
                         .findFirst();
     }
 
-    /** The error of a change that has ended before its last step, according to the members that it has left. */
+    /** The error for a change that ended before its last step. Its text depends on the resulting membership. */
     private TakhinException failure(MembershipPlan plan) {
         var members = members(metadata.control());
         boolean unchanged = plan.agree(members, plan.before());
@@ -265,11 +282,11 @@ public record PlanExecutor(
                 "see the node's log, or allow more time with --timeout"));
     }
 
-    private void complete(MembershipPlan plan, RequestProgress how) {
-        how.completed(plan);
+    private void complete(MembershipPlan plan, RequestProgress progress) {
+        progress.completed(plan);
         plan.joining().stream()
                 .filter(plan.after().voters()::contains)
-                .forEach(node -> awaitServing(node.id(), how.deadline));
+                .forEach(node -> awaitServing(node.id(), progress.deadline));
     }
 
     /** Waits until a new voter serves clients: it joins before its listeners are ready. */

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * The options of one membership request, and what it has changed so far. Each of its errors passes through
- * {@link #reporting}, so none can deny an earlier step. Used by one thread.
+ * {@link #reporting}, so no error claims that nothing has changed after an earlier step took effect. Used by one
+ * thread.
  */
 final class RequestProgress {
 
@@ -59,7 +60,10 @@ final class RequestProgress {
         return !completed.isEmpty() || !emptied.isEmpty();
     }
 
-    /** Runs the request. An error that knows of no change gets what was changed before, and how to undo that. */
+    /**
+     * Runs the request. If it fails after earlier steps took effect and the error does not say so, adds those steps and
+     * how to undo them to the error.
+     */
     MembershipReply reporting(Supplier<MembershipReply> request) {
         try {
             return request.get();

@@ -1,6 +1,9 @@
 package io.takhin.daemon.cluster.membership;
 
 import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.status.FollowerLag;
+import io.takhin.daemon.cluster.status.MemberMonitor;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.placement.MetadataVotes;
@@ -86,7 +89,7 @@ public record VoteDriver(RaftGroups groups, MemberMonitor monitor, Supplier<Stri
         if (!alive && monitor.silentMs(id) > ABSENT_MS) {
             return Presence.ABSENT;
         }
-        // A leader knows that a follower is alive before it has that node's status, and with it the rack.
+        // A leader knows that a follower is alive before it has that node's status, which contains the rack.
         boolean known = id == groups.metadata().nodeId() || monitor.status(id).isPresent();
         return alive && known ? Presence.PRESENT : Presence.SILENT;
     }

@@ -33,7 +33,7 @@ final class CpuSaturation {
         this.measuredNanos = nanoTime.getAsLong() - INTERVAL_NANOS;
     }
 
-    /** That of this machine. */
+    /** Returns an instance that measures this machine. */
     static CpuSaturation ofSystem(Executor background) {
         return new CpuSaturation(
                 () -> ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)

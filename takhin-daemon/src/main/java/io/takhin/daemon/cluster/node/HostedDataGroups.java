@@ -73,8 +73,8 @@ public final class HostedDataGroups {
     }
 
     /**
-     * The groups without a replica that may have files here: the node may have stopped while it created or deleted
-     * them.
+     * The data groups that have no replica on this node but may have left files, because the node may have stopped
+     * while it created or deleted the replica.
      */
     public synchronized List<Integer> remnants() {
         return Stream.concat(content.left.stream(), Stream.ofNullable(content.opening))

@@ -32,7 +32,10 @@ public final class NodeFiles {
                 + " takhin node reset --force --data-dir " + directory;
     }
 
-    /** Deletes the incarnations of an abandoned founding, by which a node would refuse the real members. */
+    /**
+     * Deletes the peer incarnations recorded during an abandoned attempt to found a cluster. They would make the node
+     * refuse the real members.
+     */
     public static void forgetPeers(Path directory) throws IOException {
         var peers = new StateFile<>(directory.resolve(PEERS), Peers.class);
         if (peers.exists()) {

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param incarnation a random id of the directory: a node that returns with another one has lost its data
  * @param stage the stage of becoming a member
  * @param epoch the recovery that the node last took part in, or after which it joined
- * @param pending what it has to do for another one before it opens its Raft logs; null for nothing
+ * @param pending what the node has to do for a further recovery before it opens its Raft logs; null for nothing
  * @param established the last recovery that is known to have taken effect, because the metadata has had a leader in its
  *     epoch; null for none
- * @param lost the members that its last recovery has given up
+ * @param lost the members that its last recovery has excluded
  * @param joinedIndex the {@link MetadataIndex} of the last metadata log entry when the node was added, 0 for an initial
  *     voter
  * @param version the format of the file
@@ -176,7 +176,7 @@ public record NodeIdentity(
         return with(now, next, established, joinedIndex);
     }
 
-    /** A copy that has given up these members. */
+    /** Returns a copy that lists these members as excluded by a recovery. */
     public NodeIdentity without(List<RaftMember> members) {
         return new NodeIdentity(
                 nodeId,
@@ -193,7 +193,7 @@ public record NodeIdentity(
                 VERSION);
     }
 
-    /** A copy whose epoch has had a leader. */
+    /** Returns a copy that records that the metadata group has had a leader in the current recovery epoch. */
     public NodeIdentity withLeader() {
         return with(epoch, pending, epoch, joinedIndex);
     }
@@ -215,8 +215,8 @@ public record NodeIdentity(
     }
 
     /**
-     * Deletes the identity of a node that awaits its admission, and so has never voted, and the voters that it has
-     * admitted.
+     * Deletes the identity of a node that awaits its admission, and so has never voted. Also deletes its record of the
+     * voters that it has admitted.
      */
     public static void deleteUnadmitted(Path directory) throws IOException {
         if (of(directory).filter(NodeIdentity::awaitsAdmission).isPresent()) {

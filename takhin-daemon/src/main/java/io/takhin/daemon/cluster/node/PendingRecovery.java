@@ -11,22 +11,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's part in a recovery of the metadata, which it carries out at its next start.
  *
- * @param epoch the epoch that it changes to
- * @param members the members with which it continues its metadata log; null unless it has the newest one
+ * @param epoch the epoch that the node changes to
+ * @param members the members with which the node continues its metadata log; null unless it has the newest metadata log
  */
 public record PendingRecovery(RecoveryEpoch epoch, @Nullable Members members) {
 
-    /** The name of the copy of the metadata log, which the number of the epoch follows. */
+    /** The name prefix of the copy of the metadata log. The number of the epoch is appended. */
     public static final String COPY_PREFIX = "before-recovery-";
 
     /**
-     * The survivors. All but one begin without a vote, so that this one elects itself whatever they know.
+     * The surviving members. Only {@code voter} begins with a vote, so that it elects itself regardless of the state of
+     * the others.
      *
      * @param standbys the former voters, which get their votes back when they have caught up
      */
     public record Members(RaftMember voter, List<RaftMember> standbys, List<RaftMember> learners) {
 
-        /** The same as a Raft configuration. */
+        /** Returns these members as a Raft configuration. */
         public RaftMembers configuration() {
             return new RaftMembers(
                     List.of(voter),

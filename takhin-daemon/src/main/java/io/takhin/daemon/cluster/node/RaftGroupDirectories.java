@@ -49,7 +49,7 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
                 .map(voter -> new RaftMember(voter.id(), voter.raft()))
                 .toList();
         var id = ids.data(number);
-        // The next removal needs the name.
+        // The next removal of this replica moves its log to this path, so the path must be free.
         DurableFiles.deleteTree(options.server().removedLogs().resolve(id.toString()));
         RaftGroupSeed.create(directory(), directory().resolve("first"), id, logId(id), voters);
     }
@@ -98,7 +98,8 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
     public Optional<String> recover(UUID group, Optional<Snapshot> snapshot) throws IOException {
         if (!Files.exists(directory().resolve(group.toString()))) {
             if (isFormed()) {
-                // Before the partition logs are opened, which drops their records after the snapshot.
+                // This must fail before the partition logs are opened, because opening drops their records after the
+                // snapshot.
                 throw missing(group);
             }
             return Optional.empty();
@@ -152,7 +153,10 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
         }
     }
 
-    /** A damaged log is cut before it is continued, and what follows the damage may be the last copy. */
+    /**
+     * Keeps a copy of a Raft log. A damaged log is truncated before it is continued, and the entries after the damage
+     * may exist nowhere else.
+     */
     private static void keepCopy(Path log, Path copy) throws IOException {
         if (Files.exists(copy)) {
             return;

@@ -107,7 +107,9 @@ public final class RaftGroupIds {
         return DATA_NAME.matcher(name).matches() ? Integer.parseInt(name.substring(name.indexOf('-') + 1)) : -1;
     }
 
-    /** The id in the files of a node's Raft log. Unlike the id of the Raft group, it outlasts a recovery. */
+    /**
+     * The id stored in the files of a node's Raft log. Unlike the id of the Raft group, it is unchanged by a recovery.
+     */
     public int logId(UUID group, int nodeId) {
         return fileId(name(group) + "/" + nodeId) & RaftMeta.LOG_ID_MAX;
     }

@@ -17,8 +17,8 @@ import java.util.UUID;
 public interface RaftGroupStore {
 
     /**
-     * Creates the groups' directories on the node's first start: peers would take a server without its groups for a
-     * node of another cluster. On a node that was added later the logs are empty.
+     * Creates the groups' directories on the node's first start: peers would mistake a server without its Raft groups
+     * for a node of another cluster. On a node that was added later the logs are empty.
      */
     void create() throws IOException;
 
@@ -64,7 +64,8 @@ public interface RaftGroupStore {
      * Carries out a recovery on the logs before they are opened. An interrupted call can be repeated.
      *
      * @param next the ids that the Raft groups get
-     * @param commands what follows {@link PendingRecovery#members} in the metadata log, if the node gets those
+     * @param commands what follows {@link PendingRecovery#members} in the metadata log, if the recovery sets the
+     *     members on this node
      */
     void switchTo(RaftGroupIds next, PendingRecovery recovery, List<ByteBuffer> commands) throws IOException;
 

@@ -60,10 +60,13 @@ public final class PartitionAppends {
                                 elsewhere.client(assigned.number())));
     }
 
-    /** The leader of a data group that is being replaced may have just returned, and not know that yet. */
+    /**
+     * Rejects appends to an abandoned data group. Its leader may have just returned, and not know yet that the group is
+     * being replaced.
+     */
     private Outcome<PartitionLookup.Assigned> writable(PartitionId id, PartitionLookup.Assigned assigned) {
         var image = partitions.groups().image();
-        return image.control().isGivenUp(assigned.number())
+        return image.control().isAbandoned(assigned.number())
                 ? Outcome.reject(Reason.NOT_LEADER, "partition " + image.nameOf(id) + " moves to another data group")
                 : Outcome.done(assigned);
     }
@@ -79,7 +82,7 @@ public final class PartitionAppends {
         }
         if (!request.leaderOnly() && !group.leads()) {
             // Only the leader validates: that stamps the append time, and a stamped batch is invalid.
-            return inOrder(
+            return retriableAfterElection(
                     group, forward(new AppendEntry.Item(id, request.origin(), request.batches()), group.client()));
         }
         var full = space.refusal(request.origin());
@@ -101,13 +104,18 @@ public final class PartitionAppends {
         if (leaderOnly) {
             return group.appendInOrder(id, batches);
         }
-        return forwarding.get() == 0 ? group.append(id, batches) : inOrder(group, group.appendInOrder(id, batches));
+        return forwarding.get() == 0
+                ? group.append(id, batches)
+                : retriableAfterElection(group, group.appendInOrder(id, batches));
     }
 
-    /** Forwarded appends are sent again during an election, so that later ones can overtake them. */
-    private static CompletableFuture<Outcome<Appended>> inOrder(
+    /**
+     * Makes a sequence error retriable while the leader is new. Forwarded appends are sent again during an election, so
+     * later appends can overtake them.
+     */
+    private static CompletableFuture<Outcome<Appended>> retriableAfterElection(
             DataGroupMember group, CompletableFuture<Outcome<Appended>> answer) {
-        return answer.thenApply(outcome -> group.hasNewLeader(TIMEOUT) ? refusedForNow(outcome) : outcome);
+        return answer.thenApply(outcome -> group.hasNewLeader(TIMEOUT) ? sequenceErrorAsRetriable(outcome) : outcome);
     }
 
     private CompletableFuture<Outcome<Appended>> forward(AppendEntry.Item item, RaftGroupClient client) {
@@ -131,10 +139,10 @@ public final class PartitionAppends {
     }
 
     /**
-     * Refuses an append that has overtaken earlier ones with a retriable error. It succeeds when the caller sends all
-     * of them again in order.
+     * Turns the rejection of an append that has overtaken earlier appends into a retriable error. The append succeeds
+     * when the caller resends all of them in order.
      */
-    private static Outcome<Appended> refusedForNow(Outcome<Appended> outcome) {
+    private static Outcome<Appended> sequenceErrorAsRetriable(Outcome<Appended> outcome) {
         return outcome instanceof Outcome.Rejected<Appended>(var rejection)
                         && rejection.reason() == Reason.OUT_OF_ORDER_SEQUENCE
                 ? Outcome.reject(Reason.NOT_READY, "earlier batches may be missing: " + rejection.message())

@@ -53,7 +53,7 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
         return assigned.group().filter(group -> group.machine().image().has(id)).isPresent();
     }
 
-    /** The same for a partition that was found in the metadata. */
+    /** Like {@code find}, for a partition that was already found in the metadata. */
     Outcome<Open> open(PartitionId id, Assigned assigned) {
         return assigned.group()
                 .map(group -> open(id, assigned, group))

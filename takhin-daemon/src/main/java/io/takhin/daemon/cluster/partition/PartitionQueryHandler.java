@@ -34,7 +34,7 @@ public record PartitionQueryHandler(PartitionRequests requests, PartitionViews v
     /** Maximum size of the batches in an answer, except for a single larger one. */
     private static final int READ_BYTES_MAX = 4 << 20;
 
-    /** A number. */
+    /** A reply that consists of one number. */
     private record Value(long value) {}
 
     /** The producers of a partition. */

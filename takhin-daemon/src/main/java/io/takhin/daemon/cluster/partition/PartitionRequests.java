@@ -196,7 +196,10 @@ public final class PartitionRequests {
         return group.client().barrier(TIMEOUT);
     }
 
-    /** Deletes the records before an offset, or all for -1. The latter is not repeated, because the end moves on. */
+    /**
+     * Deletes the records before an offset, or all records for -1. A request with -1 is not retried, because the end
+     * offset advances.
+     */
     public CompletableFuture<Outcome<Long>> trim(PartitionId id, long beforeOffset, ChangeOptions how) {
         return beforeOffset == -1
                 ? trimOnce(id, beforeOffset, how)
@@ -204,7 +207,10 @@ public final class PartitionRequests {
                         id, how.timeout(), left -> trimOnce(id, beforeOffset, new ChangeOptions(how.dryRun(), left)));
     }
 
-    /** Repeats an idempotent request while a handover of its partition makes it fail. It gets the time that is left. */
+    /**
+     * Retries an idempotent request while a handover of its partition makes it fail. Each attempt receives the
+     * remaining time.
+     */
     private <T> CompletableFuture<Outcome<T>> acrossHandovers(
             PartitionId id, Duration timeout, Function<Duration, CompletableFuture<Outcome<T>>> request) {
         var time = partitions.groups().time();
@@ -225,7 +231,7 @@ public final class PartitionRequests {
         var control = partitions.groups().image().control();
         return outcome instanceof Outcome.Rejected<?>(var rejection)
                 && RaftGroupClient.isForLater(rejection)
-                && !control.isGivenUp(group)
+                && !control.isAbandoned(group)
                 && (control.placement().isSplitting(group)
                         || !partitions
                                 .assigned(id)
@@ -308,7 +314,7 @@ public final class PartitionRequests {
                 }
             });
         } catch (RejectedExecutionException e) {
-            // Two refusals are expected here; pass the reason on to the caller.
+            // The executor rejects a task only during shutdown or when its queue is full; tell the caller which.
             answer.complete(
                     threads.isClosed()
                             ? Outcome.reject(Reason.NOT_READY, "the node is stopping")
@@ -320,7 +326,7 @@ public final class PartitionRequests {
     private void readFailed(PartitionId id, String what, IOException failure) {
         switch (OfflineCause.of(failure)) {
             case DAMAGED -> {
-                // The verifier has reported it.
+                // The verifier has already reported the damage.
             }
             case IO_ERROR -> {
                 if (!partitions.damaged(id, failure)) {

@@ -2,7 +2,7 @@ package io.takhin.daemon.cluster.partition;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.group.DataGroupMember;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.log.PartitionLeader;

@@ -4,7 +4,7 @@ import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.RaftOptions;
-import io.takhin.daemon.cluster.membership.MetadataClient;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.Decision;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 public record BalanceRequests(PlacementDriver driver, MetadataClient metadata, long copiedBytesPerSecond) {
 
-    /** Starts or stops it; in a dry run shows only what would move. */
+    /** Starts or stops balancing; a dry run only shows what would move. */
     public ClusterBalance.Reply balance(ClusterBalance.Request request, Duration timeout) {
         var count = request.dataGroups();
         if (count != null && (count < 1 || count > RaftOptions.DATA_GROUPS_MAX)) {
@@ -50,7 +50,7 @@ public record BalanceRequests(PlacementDriver driver, MetadataClient metadata, l
                         .orElse(copiedBytesPerSecond));
         var obstacles = new ArrayList<String>();
         if (!request.stop()) {
-            driver.outlook(image).unbalanced().forEach(obstacle -> obstacles.add(obstacle.text()));
+            driver.outlook(image).obstaclesToBalance().forEach(obstacle -> obstacles.add(obstacle.text()));
         }
         if (count != null && all.isEmpty() && image.control().placed().size() > count) {
             obstacles.add("no data groups can be merged now: two must have leaders and the same replication factor,"

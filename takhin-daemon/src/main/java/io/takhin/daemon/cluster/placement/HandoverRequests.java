@@ -6,9 +6,9 @@ import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery.SnapshotProgress;
 import io.takhin.daemon.cluster.apply.SnapshotTransfer;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.replica.DataCommand;
@@ -72,7 +72,10 @@ record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGro
         });
     }
 
-    /** Waits until a request has succeeded on a majority of a data group; the result completes with the last one. */
+    /**
+     * Waits until a request has succeeded on a majority of a data group. The returned future completes when the last
+     * member has answered.
+     */
     private CompletableFuture<Void> awaitMajority(int group, Function<RaftMember, CompletableFuture<Void>> request)
             throws IOException {
         var members = locations.of(group).members();
@@ -109,10 +112,10 @@ record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGro
         var member = member(node);
         try {
             var taken = snapshot(group, member, -1);
-            // An offline partition prevents a new snapshot. Only those of lost data groups are salvaged, so for others
-            // an older one has to do.
+            // An offline partition prevents a new snapshot. Only partitions of lost data groups are salvaged, so for
+            // other data groups an older snapshot must suffice.
             get(
-                    groups.image().control().isGivenUp(group)
+                    groups.image().control().isAbandoned(group)
                             ? taken
                             : peers.time()
                                     .completeOnTimeout(taken.exceptionally(_ -> null), null, TIMEOUT.dividedBy(2)));
@@ -140,7 +143,10 @@ record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGro
                 SnapshotTransfer.fetch(peers.source(ids.data(group), member)).body());
     }
 
-    /** Completes when a member's snapshot includes an entry, or with -1 what the member has applied. */
+    /**
+     * Completes when a member's snapshot includes the entry at an index. With index -1, it must include all that the
+     * member has applied.
+     */
     private CompletableFuture<Void> snapshot(int group, RaftMember member, long index) {
         long deadline = peers.time().nanoTime() + TIMEOUT.toNanos();
         // Requesting an index beyond the newest snapshot starts a new snapshot.

@@ -41,7 +41,7 @@ import java.util.Optional;
  * be lost. Such a source can't commit a release, so the state is taken from its surviving replica instead. Transactions
  * that are open in that state are marked as in doubt, because some of their records or their markers may be among the
  * lost ones. A partition that the survivor has in none of its replicas continues empty: all of its records are lost.
- * Lost nodes may return meanwhile, so the source acknowledges nothing once it is given up, and the survivor applies
+ * Lost nodes may return meanwhile, so the source acknowledges nothing once it is abandoned, and the survivor applies
  * nothing after its state was taken.
  *
  * @param groups sends requests to the data groups
@@ -70,8 +70,8 @@ public record HandoverRunner(DataGroups groups) {
         DataGroupImage survivorState(int group, int node) throws IOException;
 
         /**
-         * Returns the state of another data group in a node's snapshot, a new one if possible, and always if that group
-         * is given up too; empty if it has none.
+         * Returns the state of another data group from a node's snapshot; empty if the node has none. A new snapshot is
+         * taken if possible, and is required if that data group is abandoned too.
          */
         default Optional<DataGroupImage> snapshotState(int group, int node) throws IOException {
             return Optional.empty();
@@ -87,8 +87,9 @@ public record HandoverRunner(DataGroups groups) {
     public MetadataCommand run(HandoverStep step, MetadataImage metadata, long logIndex) throws IOException {
         long metadataIndex = MetadataIndex.of(metadata, logIndex);
         var source = metadata.control().placed(step.from()).orElseThrow();
-        var states =
-                source.isGivenUp() ? recoveredStates(source, step, metadata) : releasedStates(step, metadata, logIndex);
+        var states = source.isAbandoned()
+                ? recoveredStates(source, step, metadata)
+                : releasedStates(step, metadata, logIndex);
         // A new data group has no feature level yet, and must not continue the partitions at a lower one.
         groups.command(step.to(), new DataCommand.RaiseFeatureLevel(metadata.featureLevel(), null));
         long index = -1;
@@ -109,9 +110,9 @@ public record HandoverRunner(DataGroups groups) {
     }
 
     /**
-     * The state of the partitions on the survivor of a data group that has lost its majority. Each is taken from the
-     * replica there with its newest generation: the survivor may have missed the handover to that group, and the
-     * recovered metadata one to another group.
+     * The state of the partitions on the survivor of a data group that has lost its majority. Each partition is taken
+     * from the survivor's replica that has its newest generation: the survivor may have missed the handover to the lost
+     * data group, and the recovered metadata may have missed a handover to another data group.
      */
     private List<List<DataSnapshot.Topic>> recoveredStates(
             DataGroupPlacement lost, HandoverStep step, MetadataImage metadata) throws IOException {
@@ -122,8 +123,8 @@ public record HandoverRunner(DataGroups groups) {
             found = found.with(topic, 0);
         }
 
-        // After a restart, a lost data group has applied nothing beyond its snapshot. Handovers go to higher numbers,
-        // so in this order each finds the records that it has taken over.
+        // After a restart, a lost data group has applied nothing beyond its snapshot. Handovers go to data groups with
+        // higher numbers, so in ascending order each data group finds the records that it has taken over.
         var replicas = new ArrayList<DataGroupImage>();
         for (int group = 0; group < metadata.dataGroups(); group++) {
             if (isSurvivor(node, group, metadata)) {
@@ -148,14 +149,15 @@ public record HandoverRunner(DataGroups groups) {
     private static boolean isSurvivor(int node, int group, MetadataImage metadata) {
         return metadata.control()
                 .placed(group)
-                .filter(placement -> placement.isGivenUp() && placement.has(node))
+                .filter(placement -> placement.isAbandoned() && placement.has(node))
                 .isPresent();
     }
 
     private List<List<DataSnapshot.Topic>> releasedStates(HandoverStep step, MetadataImage metadata, long logIndex)
             throws IOException {
         int source = step.from();
-        // If the source survives a loss of the metadata's quorum, so must this step, or the partitions stay released.
+        // The source's nodes must have this handover step in their metadata. If the source survived a loss of the
+        // metadata's quorum and the step did not, the partitions would stay released.
         groups.awaitMetadata(source, logIndex);
         // The source must have opened all partitions of these topics first. Otherwise it could open one after the
         // release, and append to it.

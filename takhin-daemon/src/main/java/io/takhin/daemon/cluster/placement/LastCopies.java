@@ -5,18 +5,18 @@ import io.takhin.common.model.TopicId;
 import io.takhin.daemon.cluster.group.MetadataLease;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
 import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.port.log.RemovalRule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link RemovalRule} of a cluster: removed records are spare only while the node has current metadata, sees a
- * leader of their partition, and knows of no recovery that has yet to be acknowledged. A recovery waits for the
- * {@link MetadataLease} of the lost nodes, so whatever a survivor has when the plan is shown stays until the
- * acknowledgement.
+ * The {@link RemovalRule} of a cluster: removed records may be deleted from the disk only while the node has current
+ * metadata, sees a leader of their partition, and knows of no recovery that has yet to be acknowledged. A recovery
+ * waits for the {@link MetadataLease} of the lost nodes, so whatever a survivor has when the plan is shown stays until
+ * the acknowledgement.
  */
 public record LastCopies(RaftGroups groups, StartupCatchUp catchUp, DataGroupLocations locations)
         implements RemovalRule {
@@ -24,7 +24,7 @@ public record LastCopies(RaftGroups groups, StartupCatchUp catchUp, DataGroupLoc
     @Override
     public Need of(@Nullable PartitionId partition) {
         if (!hasCurrentMetadata()) {
-            return Need.IN_DOUBT;
+            return Need.MAY_BE_LAST_COPY;
         }
         var image = groups.image();
         if (DeletionPause.keepsCopies(image)) {
@@ -36,10 +36,13 @@ public record LastCopies(RaftGroups groups, StartupCatchUp catchUp, DataGroupLoc
                 : image.groupOf(partition)
                         .map(number -> isServed(number, partition))
                         .orElse(true);
-        return served ? Need.SPARE : Need.IN_DOUBT;
+        return served ? Need.SPARE : Need.MAY_BE_LAST_COPY;
     }
 
-    /** This node repairs its own offline replica from its Raft log, and may need the space for that. */
+    /**
+     * Whether a partition has a leader whose replica is online. This node counts as such a leader even if its replica
+     * is offline, because it repairs the replica from its Raft log and may need the disk space for that.
+     */
     private boolean isServed(int group, PartitionId partition) {
         return locations
                 .leader(group)

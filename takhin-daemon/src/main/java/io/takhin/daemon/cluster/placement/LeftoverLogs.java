@@ -21,8 +21,9 @@ public final class LeftoverLogs {
     private Set<PartitionId> suspects = Set.of();
 
     /**
-     * Returns the logs to delete: those that neither the metadata nor a replica here claims, and did not in the last
-     * search either, so that a copy that has just begun is not mistaken for one.
+     * Returns the logs to delete: those that neither the metadata nor a replica on this node has claimed in this search
+     * and the previous one. Two searches are required so that a copy that has just begun is not mistaken for a
+     * leftover.
      *
      * @param groups the data groups with a replica on this node
      * @param hasLog whether this node has a log of a partition

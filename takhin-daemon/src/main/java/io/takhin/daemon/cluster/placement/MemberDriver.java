@@ -2,11 +2,10 @@ package io.takhin.daemon.cluster.placement;
 
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.LeaderBalancer;
-import io.takhin.daemon.cluster.membership.MemberMonitor;
-import io.takhin.daemon.cluster.membership.SoleReplicas;
-import io.takhin.daemon.cluster.membership.Successors;
+import io.takhin.daemon.cluster.group.Successors;
+import io.takhin.daemon.cluster.leadership.LeaderBalancer;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
@@ -109,7 +108,7 @@ public final class MemberDriver {
                 placement,
                 id -> members.member(id).isPresent() && isReady(id, placement),
                 id -> isComplete(id, group),
-                // Silent nodes first; the leader last, so that it does not have to be replaced twice.
+                // Remove silent nodes first and the leader last, so that the leadership does not have to move twice.
                 Comparator.comparing((Integer id) -> id == group.nodeId() || LeaderBalancer.isClose(group, id))
                         .thenComparing(id -> id == group.nodeId()));
         return new Membership(
@@ -134,7 +133,7 @@ public final class MemberDriver {
                 ? group.machine().isDurable()
                 : monitor.alive(id)
                         && monitor.status(id)
-                                .filter(status -> status.hasAll(group.name(), group.settledIndex()))
+                                .filter(status -> status.hasRecordsUpTo(group.name(), group.settledIndex()))
                                 .isPresent();
     }
 

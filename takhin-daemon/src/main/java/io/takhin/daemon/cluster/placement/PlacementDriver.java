@@ -1,13 +1,13 @@
 package io.takhin.daemon.cluster.placement;
 
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.membership.MemberMonitor;
-import io.takhin.daemon.cluster.membership.MetadataClient;
-import io.takhin.daemon.cluster.membership.NodeStatus;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
+import io.takhin.daemon.cluster.status.MemberMonitor;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.ClusterPlacement;
 import io.takhin.daemon.core.metadata.MetadataCommand;

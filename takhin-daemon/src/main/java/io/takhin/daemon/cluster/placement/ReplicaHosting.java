@@ -4,10 +4,10 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupReplicas;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.membership.LeaderReports;
 import io.takhin.daemon.cluster.node.HostedDataGroups;
 import io.takhin.daemon.cluster.node.RaftGroupStore;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
+import io.takhin.daemon.cluster.status.LeaderReports;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.placement.MemberSteps;
 import io.takhin.daemon.core.replica.DataGroupImage;
@@ -124,7 +124,10 @@ public final class ReplicaHosting {
                         .anyMatch(group -> group.machine().image().has(id)));
     }
 
-    /** A Raft log may have records that were never applied. */
+    /**
+     * Deletes the Raft logs of removed replicas once they can't be the last copy. A Raft log may contain records that
+     * were never applied.
+     */
     private void deleteRemoved() {
         if (hasRemoved && lastCopies.of(null) == RemovalRule.Need.SPARE) {
             hasRemoved = false;
@@ -159,7 +162,7 @@ public final class ReplicaHosting {
         node.add(replica.states());
         var member = groups.add(replica);
         if (member.leads()) {
-            // Elected before the group was added here.
+            // This node was elected before the replica was added to its Raft groups.
             member.becameLeader();
         }
         LOG.atInfo().addKeyValue("group", member.name()).log("This node has a replica of another data group");
@@ -168,15 +171,16 @@ public final class ReplicaHosting {
 
     /**
      * Whether this node's replica of a data group should be deleted. A replica that is in the placement is kept even if
-     * it is not a member yet, because the leader will add it. One that has stopped can't be added any more, so it is
-     * deleted and opened again. Any other is deleted once the group has committed a configuration without it.
+     * it is not a member yet, because the leader will add it. If that replica has stopped, it can't be added any more,
+     * so it is deleted and opened again. Any other replica is deleted once the group has committed a configuration
+     * without it.
      */
     private boolean isObsolete(DataGroupMember member, DataGroupPlacement placement) {
         int number = member.number();
         if (member.isMember()) {
             admitted.add(number);
         }
-        if (placement.isRetired() || member.isGivenUp()) {
+        if (placement.isRetired() || member.isRemoved()) {
             return true;
         }
         if (placement.has(node.nodeId()) && !member.isStopped()) {
@@ -194,13 +198,13 @@ public final class ReplicaHosting {
     }
 
     /**
-     * Whether a replica has a partition that another data group has taken over without this node, or got back by a
-     * recovery of the metadata, and that group has no leader now. If it has lost its majority, its recovery needs these
-     * records.
+     * Whether a replica may hold the last copy of a partition that belongs to another data group, which has no leader.
+     * That data group has taken the partition over while this node missed the handover, or got it back by a recovery of
+     * the metadata. If it has lost its majority, its recovery needs these records.
      */
     private boolean hasLastCopy(DataGroupMember member) {
         var image = groups.image();
-        return !member.isGivenUp()
+        return !member.isRemoved()
                 && member.machine()
                         .image()
                         .partitions()
@@ -210,7 +214,7 @@ public final class ReplicaHosting {
                                 .filter(next -> next != member.number())
                                 .flatMap(next -> image.control().placed(next))
                                 .filter(next -> next.has(node.nodeId())
-                                        && (next.isGivenUp()
+                                        && (next.isAbandoned()
                                                 || locations
                                                         .leader(next.group())
                                                         .isEmpty()))
@@ -220,7 +224,10 @@ public final class ReplicaHosting {
                                 .isPresent());
     }
 
-    /** A recovery can't read a replica that has stopped, so that one need not be older. */
+    /**
+     * Whether {@code one} has a newer generation of a partition than {@code other}. If {@code other} has stopped, any
+     * generation suffices, because a recovery can't read a stopped replica.
+     */
     private static boolean supersedes(DataGroupMember one, DataGroupMember other, PartitionId id) {
         if (other.isStopped()) {
             return one.machine().image().has(id);
@@ -231,11 +238,15 @@ public final class ReplicaHosting {
                 .isPresent();
     }
 
-    /** A data group that is still in use leaves the logs that a lagging replica needs to {@link LeftoverRemoval}. */
+    /**
+     * Removes this node's replica of a data group. If the data group is still in use, the partition logs that a lagging
+     * replica needs are kept; {@link LeftoverRemoval} deletes them later.
+     */
     private void leave(DataGroupMember member, DataGroupPlacement placement) throws IOException {
-        Predicate<PartitionId> keepsLog = id -> !placement.isRetired() && !placement.isGivenUp() && groups.needsLog(id);
+        Predicate<PartitionId> keepsLog =
+                id -> !placement.isRetired() && !placement.isAbandoned() && groups.needsLog(id);
         if (!member.machine().copies().end()) {
-            // The next run finds that the copy has ended.
+            // A copy is still running. The next run tries again, after it has ended.
             return;
         }
         int number = member.number();

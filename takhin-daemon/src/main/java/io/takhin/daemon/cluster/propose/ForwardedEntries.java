@@ -24,7 +24,7 @@ public final class ForwardedEntries {
     private static final byte KIND = 0x7E;
     private static final int HEADER_BYTES = 1 + 8 + 4 + 4;
 
-    /** An upload without a part for this long gives way to another. */
+    /** An upload that receives no part for this long can be replaced by another upload. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Guarded by {@code this}, like the other fields. */
@@ -44,7 +44,8 @@ public final class ForwardedEntries {
     /** Sends the entry that consists of these buffers to a leader, and returns the outcome of proposing it. */
     public static CompletableFuture<Outcome<byte[]>> send(List<ByteBuffer> entry, Submitter leader) {
         long id = ThreadLocalRandom.current().nextLong();
-        // After its first byte, a part of the log has the same fields as one of an upload.
+        // After its first byte, a part in the Raft log has the same fields as a part of an upload, so only that byte is
+        // replaced.
         Submitter withId = part -> leader.submit(ByteBuffer.allocate(Long.BYTES + part.remaining())
                 .put(KIND)
                 .putLong(id)

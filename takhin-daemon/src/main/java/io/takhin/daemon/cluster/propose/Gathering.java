@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Gathering {
 
-    /** There is no wait after a smaller entry. */
+    /** The minimum size of an entry after which the next entry waits. */
     static final int AFTER_BYTES = 32 << 10;
 
     static final long WAIT_NANOS_MAX = 10_000_000;
@@ -33,15 +33,18 @@ final class Gathering {
     /** How long the last entry waited; 0 if it came after a pause. */
     private long waitedNanos;
 
-    /** {@code saturated} returns whether the node's cores are; it must not block. */
+    /** Creates the policy. {@code saturated} returns whether the node's cores are saturated; it must not block. */
     Gathering(BooleanSupplier saturated) {
         this.saturated = saturated;
     }
 
-    /** Called when the only entry in flight was answered, which has this size and took this long to commit. */
+    /**
+     * Called when the only entry in flight was answered. {@code bytes} is its size, and {@code tookNanos} is how long
+     * it took to commit.
+     */
     void answered(int bytes, long tookNanos, int queuedBytes, long nowNanos) {
         if (bytes >= AFTER_BYTES) {
-            // A little less than was answered, because the sizes of batches vary.
+            // Wait for a little less than the size of the answered entry, because the sizes of batches vary.
             wantedBytes = Math.min(BYTES_MAX, queuedBytes + bytes - bytes / 8);
             sinceNanos = nowNanos;
             untilNanos = nowNanos

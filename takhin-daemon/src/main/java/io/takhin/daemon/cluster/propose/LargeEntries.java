@@ -24,7 +24,7 @@ public final class LargeEntries {
 
     /**
      * Submits the entry that consists of these buffers, which must not change until the future completes. The outcome
-     * is unknown only if that of the last part is.
+     * is unknown only if the outcome of the last part is unknown.
      */
     public CompletableFuture<Outcome<byte[]>> submit(List<ByteBuffer> entry) {
         return CompletableFuture.supplyAsync(
@@ -35,8 +35,8 @@ public final class LargeEntries {
                     try {
                         var outcome = send(EntryParts.split(entry), submitter);
                         if (!(outcome instanceof Outcome.Done<byte[]>)) {
-                            // Replicas write no snapshot while an entry is pending. After a change of leader this is
-                            // not needed.
+                            // Cancel the incomplete entry, because replicas write no snapshot while one is pending.
+                            // After a change of leader the cancellation is not needed.
                             var _ = submitter.submit(EntryParts.cancellation());
                         }
                         return outcome;

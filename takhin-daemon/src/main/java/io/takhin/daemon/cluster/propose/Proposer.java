@@ -75,7 +75,10 @@ public final class Proposer implements AutoCloseable {
 
     private int queuedBytes;
 
-    /** Whether the thread waits with a timeout, and so needs no signal when an entry begins to gather. */
+    /**
+     * Whether the proposing thread waits with a timeout, and so needs no signal when an entry begins to wait for more
+     * appends.
+     */
     private boolean timed;
 
     private int inFlight;
@@ -100,7 +103,7 @@ public final class Proposer implements AutoCloseable {
      * Starts the thread of a group. {@code inParts} submits an entry that is too large for the log; only later appends
      * to the same partition wait for that. While {@code takingOver} returns true, this node is about to lead or is
      * still applying entries of earlier leaders, and nothing is proposed; {@link #leaderChanged} signals that this may
-     * have ended. {@code saturated} returns whether the node's cores are, see {@link Gathering}.
+     * have ended. {@code saturated} returns whether the node's cores are saturated, see {@link Gathering}.
      */
     public Proposer(
             String group,
@@ -170,7 +173,7 @@ public final class Proposer implements AutoCloseable {
         lock.lock();
         try {
             while (!closed) {
-                // Read first, so that a wait that ends in between counts as due.
+                // Read the remaining wait before due(), so that a wait that ends between the two calls counts as due.
                 long waitNanos = gatheringNanos();
                 if (due()) {
                     break;
@@ -215,7 +218,7 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void signalDue() {
-        // In this order, so that a wait that ends in between is not missed.
+        // Call due() last, so that a wait that ends between the two calls is not missed.
         if ((gatheringNanos() > 0 && !timed) || due()) {
             changed.signal();
         }

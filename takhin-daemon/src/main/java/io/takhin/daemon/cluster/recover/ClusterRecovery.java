@@ -50,7 +50,7 @@ public record ClusterRecovery(
     /** How long a reply is delayed while the recovery runs, so that its caller can repeat the request at once. */
     private static final Duration PACE = Duration.ofMillis(250);
 
-    /** How much longer a survivor of the accepted plan may be silent, because the recovery restarts it. */
+    /** How much longer a survivor named in the accepted plan may be silent, because the recovery restarts it. */
     private static final Duration RESTART_TIME = Duration.ofSeconds(90);
 
     /**
@@ -70,7 +70,7 @@ public record ClusterRecovery(
         return commands.stream().map(MetadataGroup::toBytes).toList();
     }
 
-    /** Takes the next step. A failure that the next request may not meet is reported as a step that is running. */
+    /** Takes the next step. A failure that may be transient is reported as a step that is still running. */
     public Reply step(ClusterRecover.Request request, Duration timeout) {
         long deadline = groups.time().nanoTime() + Math.min(PACE.toNanos(), timeout.toNanos() / 2);
         Reply reply;
@@ -159,7 +159,7 @@ public record ClusterRecovery(
                     .withHint("run the command on "
                             + (source.id() == planner.self() ? "a member" : "node " + source.id()));
         }
-        planner.stranger().ifPresent(id -> {
+        planner.survivorUnknownToSelf().ifPresent(id -> {
             throw TakhinException.of(
                             ErrorCode.REFUSED, "node " + planner.self() + " has missed that node " + id + " was added")
                     .withHint("run the command on node " + source.id() + ", whose Raft address is "
@@ -167,7 +167,7 @@ public record ClusterRecovery(
         });
     }
 
-    /** Why it is not known yet whose metadata counts, and who its members are. */
+    /** Why the source of the metadata and its members are not known yet; empty if they are. */
     private Optional<String> undecided(RecoveryPlanner planner) {
         var restarting =
                 planner.surveys().stream().filter(NodeSurvey::restarting).findFirst();
@@ -177,15 +177,16 @@ public record ClusterRecovery(
         if (planner.hasQuorum() && planner.leader().isEmpty()) {
             return Optional.of("waiting for a leader of the metadata");
         }
-        // Without a quorum the removal can't end, and the recovery of the metadata abandons it.
+        // Wait only while there is a leader: without a quorum the removal can't finish, and the recovery of the
+        // metadata cancels it.
         return Optional.of("removing the lost nodes")
                 .filter(_ -> planner.leader().isPresent() && planner.switches().isEmpty() && dataGroups.isRemoving());
     }
 
-    /** Why the nodes that have not answered can't be given up yet. */
+    /** Why the nodes that have not answered can't be excluded yet. */
     private Optional<String> waiting(
             RecoveryPlanner planner, Surveys.Round round, Plan accepted, List<Integer> starting) {
-        // A node that polls a survivor may be a member that all survivors have missed.
+        // A node that polls a survivor may be a member whose addition all survivors have missed.
         var polling = planner.surveys().stream()
                 .flatMap(node -> node.pollers().stream())
                 .distinct()
@@ -212,7 +213,8 @@ public record ClusterRecovery(
             return Optional.of("node " + id + " runs, but has not reported its logs (" + failure.reason()
                     + "); to continue without it, stop it");
         }
-        // This node forgets how long the others have been silent when it restarts, which it does only without a quorum.
+        // A restart makes this node forget how long the others have been silent, so the accepted plan counts instead.
+        // The recovery restarts it only if there is no quorum.
         boolean known = accepted.lostNodes().contains(String.valueOf(id)) && !planner.hasQuorum();
         long moreMs = accepted.survivors().contains(String.valueOf(id)) ? RESTART_TIME.toMillis() : 0;
         return !known && surveys.remainingSilenceMs(id, planner.isBetweenEpochs()) + moreMs > 0
@@ -224,8 +226,8 @@ public record ClusterRecovery(
     }
 
     /**
-     * Restarts the next node in its new epoch. If that is this one, the source follows at once: a node that has started
-     * without its quorum may not know who is allowed to continue the recovery.
+     * Restarts the next node in its new epoch. If the next node is this node, the source is switched at once as well,
+     * because a node that has started without its quorum may not know who is allowed to continue the recovery.
      */
     private String changeEpochs(List<RecoveryPlanner.Switch> switches) throws IOException {
         var next = switches.getFirst();
@@ -306,7 +308,8 @@ public record ClusterRecovery(
                                 RecoveryAnswers.EndOffsets.class)
                         .offsets();
         var copies = copies(planner.withoutReplica(lost), ids);
-        // The survivor can have the log of a partition that it has handed over to a data group which it never got.
+        // The survivor can still have the log of a partition that was handed over to a data group of which it never got
+        // a replica.
         var unused = copies(survivor.filter(_ -> offsets.contains(0L)).stream().toList(), ids);
         IntStream.range(0, ids.size())
                 .filter(n -> offsets.get(n) == 0)

@@ -2,10 +2,10 @@ package io.takhin.daemon.cluster.recover;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.cluster.group.MetadataClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.membership.MetadataClient;
 import io.takhin.daemon.cluster.placement.PlacementDriver;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -42,7 +42,7 @@ public record DataGroupRecovery(
 
     /**
      * Begins to remove nodes without moving their replicas first. Fails while another change is in progress, or if
-     * {@code lastChange}, the last one before the survey, is outdated.
+     * {@code lastChange}, the id of the last change before the survey, is outdated.
      */
     void remove(List<Integer> nodes, String lastChange) {
         metadata.refresh(TIMEOUT);
@@ -55,8 +55,9 @@ public record DataGroupRecovery(
         if (!control.last().equals(lastChange)) {
             throw TakhinException.of(ErrorCode.CONFLICT, "the members have changed; planning again");
         }
-        var _ = keepReplicasOfAllBut(nodes);
-        // Otherwise one that returns would take its records for copied.
+        var _ = cancelEmptyingOfSurvivors(nodes);
+        // Clear the emptied mark of the lost nodes. Otherwise a node that returns would assume that its records had
+        // been copied to other nodes.
         nodes.stream()
                 .filter(metadata.control()::isEmptied)
                 .forEach(node -> metadata.command(new MetadataCommand.DrainNode(node, true, false), TIMEOUT));
@@ -67,8 +68,11 @@ public record DataGroupRecovery(
         metadata.command(new MetadataCommand.StartChange(change, control.last()), TIMEOUT);
     }
 
-    /** Ends the emptying of survivors, which relied on nodes that are lost now. Returns whether there was any. */
-    private boolean keepReplicasOfAllBut(List<Integer> lost) {
+    /**
+     * Cancels the emptying of survivors, because it relied on nodes that have been lost. Returns whether any survivor
+     * was being emptied.
+     */
+    private boolean cancelEmptyingOfSurvivors(List<Integer> lost) {
         var emptied = groups.metadata().membership().voters().stream()
                 .map(NodeAddress::id)
                 .filter(id -> metadata.control().isEmptied(id) && !lost.contains(id))
@@ -90,7 +94,7 @@ public record DataGroupRecovery(
                 || RecoveryAnswers.partitionCount(image, number) != lost.group().partitions()) {
             return false;
         }
-        if (keepReplicasOfAllBut(List.of())) {
+        if (cancelEmptyingOfSurvivors(List.of())) {
             return true;
         }
         var next = driver.planner(image)

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param restarting whether it has stored its part in a recovery, and has not carried it out yet
  * @param serving whether it serves clients, with all topics of the data groups that it leads
  * @param voters the voters and standbys according to its metadata log
- * @param pollers the nodes that have requested its status lately, and so take it for a member
+ * @param pollers the nodes that have requested its status lately, and so consider it a member
  * @param logs the end of each of its Raft logs, by the name of the Raft group
  * @param led the names of the Raft groups that it leads
  * @param groups the data groups in use, according to the end of its metadata log
@@ -41,9 +41,10 @@ record NodeSurvey(
     /**
      * A data group.
      *
-     * @param partitions their number, including those that it has yet to take from the data group that it replaces
+     * @param partitions the number of its partitions, including those that it has yet to take from the data group that
+     *     it replaces
      * @param handingOver whether the handover step in progress ends if this group is replaced: it is the source, or the
-     *     target if the source is given up
+     *     target if the source is abandoned
      */
     record Placed(DataGroupPlacement placement, int partitions, boolean handingOver) {
 

@@ -29,14 +29,14 @@ import java.util.UUID;
  */
 public record OfflineReplay(List<DataGroupImage> groups, List<String> problems) {
 
-    /** That of a directory without Raft logs. */
+    /** The result for a directory without Raft logs. */
     public static final OfflineReplay NONE = new OfflineReplay(List.of(), List.of());
 
     /** Receives the appends of a data group in order. */
     @FunctionalInterface
     public interface Appends {
 
-        /** The image is that after the entry. */
+        /** Receives one append; {@code image} is the state after its entry. */
         void accept(DataGroupImage image, LogEffect.Append append);
     }
 
@@ -68,9 +68,9 @@ public record OfflineReplay(List<DataGroupImage> groups, List<String> problems) 
                 var whole = EntryParts.isPart(bytes) ? parts.add(at, bytes) : Optional.of(bytes);
                 whole.ifPresent(entry -> apply(at, entry, appends));
             });
-            log.doubt()
-                    .ifPresent(doubt ->
-                            problems.add("the Raft log of " + ids.name(id) + " may lack entries: " + doubt.cause()));
+            log.suspectedLoss()
+                    .ifPresent(suspectedLoss -> problems.add(
+                            "the Raft log of " + ids.name(id) + " may lack entries: " + suspectedLoss.cause()));
         } catch (IOException e) {
             problems.add("the Raft log of " + ids.name(id) + " can't be read: " + FileErrors.describe(e));
         }

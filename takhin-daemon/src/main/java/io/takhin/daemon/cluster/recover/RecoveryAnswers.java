@@ -2,13 +2,13 @@ package io.takhin.daemon.cluster.recover;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicNames;
+import io.takhin.daemon.cluster.admission.PeerRegistry;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.apply.RecoveryQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.PeerRegistry;
 import io.takhin.daemon.cluster.node.PendingRecovery;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupStage;
@@ -86,8 +86,9 @@ public final class RecoveryAnswers {
     }
 
     /**
-     * Notes a request for this node's status. That is how it learns of members that were added while it was down,
-     * without a leader. Nodes of other epochs count only if they have yet to change to this one. Does not block.
+     * Records a request for this node's status. That is how this node learns, without a leader, of members that were
+     * added while it was down. Nodes of other epochs count only if they have yet to change to this node's epoch. Does
+     * not block.
      */
     public void polledBy(PeerIdentity peer, boolean sameEpoch) {
         var identity = registry.identity();
@@ -169,7 +170,9 @@ public final class RecoveryAnswers {
                                 partitionCount(image, group.group()),
                                 step != null
                                         && group.group()
-                                                == (image.control().isGivenUp(step.from()) ? step.to() : step.from())))
+                                                == (image.control().isAbandoned(step.from())
+                                                        ? step.to()
+                                                        : step.from())))
                         .toList(),
                 damaged(image));
     }
@@ -186,7 +189,10 @@ public final class RecoveryAnswers {
         return withReplaced(image, group).mapToInt(image::partitionsIn).sum();
     }
 
-    /** A data group, and the one that it is still replacing, whose partitions depend on the same node. */
+    /**
+     * A data group and, if it is still replacing a lost data group, that group too. The partitions of both depend on
+     * the same node.
+     */
     private static Stream<Integer> withReplaced(MetadataImage image, int group) {
         return image.control().placed(group).map(DataGroupPlacement::stage).orElse(null)
                         instanceof DataGroupStage.Replacing(var lost)
@@ -238,12 +244,13 @@ public final class RecoveryAnswers {
                 .toList());
     }
 
-    /** Two states of a data group: the recovery gets the first one, the second one, or one between them. */
+    /** The earliest and the latest state in which the recovery can find a data group. */
     private record States(DataGroupImage earliest, DataGroupImage latest) {}
 
     /**
-     * The whole log of the lost data group is applied. Of another one only the snapshot is certain, because the node
-     * may restart, and only if its log does not hand the partition over again.
+     * The end offsets with which partitions would be recovered. The whole Raft log of the lost data group is applied.
+     * For any other data group only the snapshot is certain, because the node may restart, and the snapshot counts only
+     * if that group's log does not hand the partition over again.
      */
     private EndOffsets endOffsets(int number, List<PartitionId> partitions) {
         var replicas = new ArrayList<States>();
@@ -267,7 +274,7 @@ public final class RecoveryAnswers {
             group.requireRunning();
             return true;
         } catch (PeerNotReadyException e) {
-            return group.isOpen() && groups.image().control().isGivenUp(group.number());
+            return group.isOpen() && groups.image().control().isAbandoned(group.number());
         }
     }
 
@@ -313,7 +320,7 @@ public final class RecoveryAnswers {
 
     /** Serves {@link ReplicaQuery.ApplyLog}. */
     public byte[] applyLog(DataGroupMember group) throws IOException {
-        if (!groups.image().control().isGivenUp(group.number())) {
+        if (!groups.image().control().isAbandoned(group.number())) {
             throw new IOException(group.name() + " is still in use");
         }
         group.states().applyUncommitted();

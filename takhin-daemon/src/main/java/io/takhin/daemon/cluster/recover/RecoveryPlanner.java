@@ -97,10 +97,10 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
     }
 
     /**
-     * A survivor that was added without the knowledge of the node that leads the recovery, which could overlook it
-     * after its restart.
+     * A survivor that the node leading the recovery does not know as a member. That node could overlook the survivor
+     * after a restart.
      */
-    Optional<Integer> stranger() {
+    Optional<Integer> survivorUnknownToSelf() {
         var known = surveys.stream()
                 .filter(node -> node.id() == self)
                 .flatMap(NodeSurvey::members)
@@ -139,8 +139,9 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
     }
 
     /**
-     * The nodes that have yet to change their epoch, in order. With a leader, these are the members that an interrupted
-     * recovery has left in another epoch, unless it has given them a history of their own.
+     * The nodes that have yet to change their epoch, in order. If the metadata has a leader, these are the members that
+     * an interrupted recovery has left in another epoch, except those whose metadata log is ahead of the source's and
+     * so has a history of its own.
      */
     List<Switch> switches() {
         var source = source();
@@ -160,7 +161,10 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
                         .toList();
     }
 
-    /** An epoch that the source has not entered has never had a leader, so an interrupted recovery continues in it. */
+    /**
+     * The epoch that the survivors change to. An epoch that the source has not entered has never had a leader, so an
+     * interrupted recovery continues in it.
+     */
     private RecoveryEpoch nextEpoch() {
         var highest = highestEpoch();
         return highest.number() > source().epoch().number()
@@ -238,7 +242,10 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
                 .toList();
     }
 
-    /** Such a data group may have released partitions, which only its replacement can serve again. */
+    /**
+     * Whether a data group is handing over to a target without a majority. It may have released partitions, which only
+     * its replacement can serve again.
+     */
     private boolean handsOverToLost(NodeSurvey.Placed group, List<NodeSurvey> survivors) {
         return group.handingOver()
                 && source().groups().stream()
@@ -258,7 +265,7 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
 
     private Lost lost(NodeSurvey.Placed group, List<NodeSurvey> survivors) {
         var logs = logs(group.name(), survivors);
-        // The data group that this one was taking partitions from may have other survivors.
+        // If this data group has no surviving log, the data group that it was taking partitions from may have one.
         var best = logs.best()
                 .or(() -> group.placement()
                         .source()
@@ -285,7 +292,10 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
                         .collect(Collectors.toSet()));
     }
 
-    /** The survivors without a replica of a lost data group. They may have had one, or its partitions. */
+    /**
+     * The survivors without a replica of a lost data group. They may have had a replica of it, or of its partitions,
+     * earlier.
+     */
     List<NodeSurvey> withoutReplica(Lost lost) {
         return survivors().stream()
                 .filter(node -> !lost.survivor.equals(Optional.of(node.id()))
@@ -293,7 +303,10 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
                 .toList();
     }
 
-    /** An initial voter of a new data group that has not opened its replica yet is about to do so. */
+    /**
+     * Whether the survivors are a majority of a data group. An initial voter that has not opened its replica of a new
+     * data group yet counts, because it is about to open it.
+     */
     private static boolean hasMajority(NodeSurvey.Placed group, List<NodeSurvey> survivors) {
         var initial =
                 group.placement().initialVoters().stream().map(NodeAddress::id).toList();

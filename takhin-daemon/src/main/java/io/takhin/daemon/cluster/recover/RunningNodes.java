@@ -62,8 +62,8 @@ public record RunningNodes(List<PeerIdentity> nodes) {
     }
 
     /**
-     * Whether one of them has a log of this group that is at least as long, and all records of its partitions. The logs
-     * of another epoch may have other entries.
+     * Whether a running node has a Raft log of this group that is at least as long, and all records of its partitions.
+     * Nodes of another epoch do not count, because their logs may have different entries.
      */
     public boolean haveAllOf(RecoveryEpoch ownEpoch, String group, long lastIndex) {
         return nodes.stream()

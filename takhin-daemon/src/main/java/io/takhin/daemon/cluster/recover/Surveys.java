@@ -5,8 +5,8 @@ import io.takhin.daemon.cluster.apply.RecoveryQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.MetadataLease;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.MemberMonitor;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.raft.RaftMember;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,13 +24,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Sends the requests of a recovery to the members, and tells lost ones from those that are slow. Blocks the caller. */
+/**
+ * Sends the requests of a recovery to the members, and distinguishes lost members from slow ones. Blocks the caller.
+ */
 public final class Surveys {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(1);
 
-    /** A node may have renewed its lease this much later than it last answered this node, which polls it. */
+    /** The maximum time by which a node's last lease renewal can be later than its last answer to this node's polls. */
     private static final Duration POLL_MARGIN = Duration.ofSeconds(1);
 
     /**
@@ -52,7 +54,7 @@ public final class Surveys {
     /** When the first survey was sent that a member has not answered since. */
     private final Map<Integer, Long> unansweredNanos = new ConcurrentHashMap<>();
 
-    /** The requests of a node, which answers its own with {@code own}. */
+    /** Creates the sender of a node. {@code own} answers the requests that the node sends to itself. */
     public Surveys(RaftGroups groups, MemberMonitor monitor, Peers peers, RecoveryAnswers own, String clusterId) {
         this.groups = groups;
         this.monitor = monitor;
@@ -61,7 +63,7 @@ public final class Surveys {
         this.clusterId = clusterId;
     }
 
-    /** Surveys this node, its members, and the nodes that those know or are polled by. */
+    /** Surveys this node, the members that it knows, and all nodes that a surveyed node knows or is polled by. */
     Round all() throws IOException {
         var answers = new ArrayList<>(List.of((NodeSurvey) own.answer(new RecoveryQuery.Survey())));
         var asked = new HashSet<>(Set.of(groups.metadata().nodeId()));
@@ -88,7 +90,10 @@ public final class Surveys {
         }
     }
 
-    /** Whether a process of this cluster has a member's address: it is starting or slow, and must not be given up. */
+    /**
+     * Whether the member's process answers a handshake at its address. Such a member is starting or slow, and must not
+     * be excluded.
+     */
     boolean runs(RaftMember member) {
         try {
             var peer = peers.identify(member, IDENTIFY_TIMEOUT);
@@ -99,7 +104,7 @@ public final class Surveys {
     }
 
     /**
-     * How much longer a member must stay silent before it may be given up, in ms. It may be restarting, and if it is
+     * How much longer a member must stay silent before it may be excluded, in ms. It may be restarting, and if it is
      * only disconnected, it acknowledges records until its {@link MetadataLease} expires. A refused connection does not
      * prove a crash, since it may come from a firewall.
      *

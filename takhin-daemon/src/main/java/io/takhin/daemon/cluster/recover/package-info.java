@@ -1,4 +1,4 @@
-/** Offline inspection and forced recovery of a stopped node's directory. */
+/** Recovery of a cluster that has lost nodes, and offline inspection of a stopped node's directory. */
 @NullMarked
 package io.takhin.daemon.cluster.recover;
 

@@ -26,10 +26,11 @@ record DataGroupChooser(MetadataChanges metadata, TopicPlacement placement, Topi
     private static final int CHOICES_MAX = 50;
 
     /**
-     * Runs a change that chooses data groups, again as long as another change of the groups overtakes it. A data group
-     * that is not on all nodes can have lost its majority while the metadata has one, so the nodes are asked first.
+     * Runs a change that chooses data groups, and repeats it while concurrent changes make its choice outdated. A data
+     * group that is not on all nodes can have lost its majority while the metadata has one, so the members are polled
+     * first.
      */
-    CompletableFuture<Outcome<TopicState>> choosing(
+    CompletableFuture<Outcome<TopicState>> retryWhileChoiceIsStale(
             int replicas, int nodes, ChangeOptions how, Supplier<CompletableFuture<Outcome<TopicState>>> change) {
         var confirmed = replicas < Math.max(nodes, PlacementMachine.REPLICAS)
                 ? cluster.confirmMembers(how.timeout().dividedBy(2))
@@ -47,10 +48,11 @@ record DataGroupChooser(MetadataChanges metadata, TopicPlacement placement, Topi
     }
 
     /**
-     * Adds the choice of data groups to a command with new partitions. One that is invalid in this image is rejected
-     * here: it could be valid when it is applied, and then get data groups with fewer replicas.
+     * Adds the choice of data groups to a command with new partitions. A command that is invalid in this image is
+     * rejected at once: it could be valid by the time it is applied, and would then get data groups with fewer
+     * replicas.
      */
-    Outcome<MetadataCommand> chosen(
+    Outcome<MetadataCommand> withChosenGroups(
             MetadataImage image,
             int replicas,
             int partitions,
@@ -76,7 +78,7 @@ record DataGroupChooser(MetadataChanges metadata, TopicPlacement placement, Topi
                     "a reassignment is reducing the replicas of " + topic.name()
                             + "-0, which new partitions would follow; wait for its end, or cancel it");
         }
-        return chosen(
+        return withChosenGroups(
                 image,
                 TopicDistribution.replicas(image, topic),
                 wanted.total() - topic.partitionCount(),

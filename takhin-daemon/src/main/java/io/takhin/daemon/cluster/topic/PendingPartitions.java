@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 /**
  * Admits this node's requests for new partitions. Each is checked together with those in flight, which the metadata
  * does not show yet; otherwise concurrent requests would all pass the check of the capacity. Other nodes may have as
- * many in flight, so near the limit each runs one at a time, and together they exceed it by at most one request of each
- * other node. Thread-safe.
+ * many in flight, so near the limit each node runs one request at a time. Together they exceed the limit by at most one
+ * request per other node. Thread-safe.
  */
 final class PendingPartitions {
 
@@ -24,7 +24,9 @@ final class PendingPartitions {
     private final Capacity capacity;
     private final IntSupplier nodes;
 
-    /** The partitions of each request in flight, by its end. Guarded by {@code this}. */
+    /**
+     * The partition count of each request in flight, keyed by the future of its completion. Guarded by {@code this}.
+     */
     private final IdentityHashMap<CompletableFuture<Void>, Integer> pending = new IdentityHashMap<>();
 
     PendingPartitions(Capacity capacity, IntSupplier nodes) {

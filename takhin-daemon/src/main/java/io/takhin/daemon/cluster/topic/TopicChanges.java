@@ -97,7 +97,10 @@ public final class TopicChanges {
         this.clock = ports.clock();
     }
 
-    /** The coordinators serve all topics, so a low default does not make theirs less available. */
+    /**
+     * The default replication factor of a topic. The coordinators serve all topics, so a low configured default does
+     * not apply to their internal topics.
+     */
     private int defaultFactor(String topic) {
         return Math.max(options.replicationFactor(), TopicNames.isInternal(topic) ? PlacementMachine.REPLICAS : 1);
     }
@@ -122,16 +125,18 @@ public final class TopicChanges {
         var command = new MetadataCommand.CreateTopic(
                         id, topic.name(), partitions, wanted, topic.configs(), clock.millis(), topic.assignment())
                 .linked(topic.mirror());
-        Supplier<CompletableFuture<Outcome<TopicState>>> creation = () -> chooser.choosing(
+        Supplier<CompletableFuture<Outcome<TopicState>>> creation = () -> chooser.retryWhileChoiceIsStale(
                 wanted,
                 voters(),
                 how,
                 () -> run(
-                        image -> chooser.chosen(image, wanted, partitions, topic.assignment(), command, command::in),
+                        image -> chooser.withChosenGroups(
+                                image, wanted, partitions, topic.assignment(), command, command::in),
                         after -> after.topic(id),
                         how,
                         (reply, _) -> created(id, reply)));
-        // A coordinator's topic is created by its first client, which may be the consumer that drains a full cluster.
+        // A coordinator's topic is exempt from the capacity check. Its first client creates it, and that may be the
+        // consumer that drains a full cluster.
         return PartitionCapacity.isReserved(topic.name(), partitions)
                 ? unless(space.refusal(AppendOrigin.COORDINATOR), creation)
                 : grow(partitions + PartitionCapacity.partitionsFor(topic.configs()), wanted, creation);
@@ -168,7 +173,7 @@ public final class TopicChanges {
         return grow(
                 more,
                 replicas,
-                () -> chooser.choosing(
+                () -> chooser.retryWhileChoiceIsStale(
                         replicas,
                         voters(),
                         how,
@@ -206,7 +211,7 @@ public final class TopicChanges {
         int memory = image().topic(name)
                 .map(topic -> PartitionCapacity.partitionsForChange(topic.configs(), change.set()))
                 .orElse(0);
-        // Every node has the configs of all topics.
+        // Every node holds the configs of all topics, so the added memory counts on all nodes.
         return memory == 0
                 ? configure(name, change, how)
                 : pending.admit(memory, Integer.MAX_VALUE, () -> configure(name, change, how));
@@ -227,7 +232,9 @@ public final class TopicChanges {
                 how);
     }
 
-    /** The topic with a name, if a mirror or else a client may change it. */
+    /**
+     * The topic with this name, if the given mirror may change it. With a null mirror, the change comes from a client.
+     */
     private static Outcome<TopicState> changeable(MetadataImage image, String name, @Nullable String mirror) {
         return image.existing(name)
                 .flatMap(topic -> topic.changeRefusal(mirror)

@@ -6,7 +6,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataIndex;
@@ -64,13 +64,16 @@ public record TopicPlacement(RaftGroups groups, DataGroupLocations locations, St
                 .isPresent();
     }
 
-    /** A data group that has lost its majority is not waited for. It serves nobody, and is updated when it returns. */
+    /**
+     * Whether a data group can commit. A data group that has lost its majority is not waited for: it serves no client,
+     * and is updated when it regains a majority.
+     */
     private boolean canCommit(int number) {
         var location = locations.of(number);
         return groups.image()
                 .control()
                 .placed(number)
-                .map(placement -> !placement.isGivenUp()
+                .map(placement -> !placement.isAbandoned()
                         && (location.leader().isPresent()
                                 || location.inSync().size() > location.members().size() / 2))
                 .orElse(true);
@@ -87,16 +90,18 @@ public record TopicPlacement(RaftGroups groups, DataGroupLocations locations, St
     }
 
     /**
-     * Proposes missing or superfluous topics to a group that this node leads, according to this node's metadata.
+     * Proposes the commands that bring the topics of a data group that this node leads in line with this node's
+     * metadata.
      *
-     * @return whether there were none
+     * @return whether the data group was already up to date
      */
     public boolean reconcile(DataGroupMember group) {
         var metadata = groups.metadata().machine().newest();
         var commands = TopicUpdates.missing(
                 metadata.image(), metadata.index(), group.machine().image(), version);
 
-        // Older metadata may still have a topic that was dropped, which would return without its records.
+        // Outdated metadata may still have a topic that the data group has dropped, which would be re-created without
+        // its records.
         if (MetadataIndex.of(metadata.image(), metadata.index())
                 < group.machine().droppedMetadataIndex()) {
             return false;

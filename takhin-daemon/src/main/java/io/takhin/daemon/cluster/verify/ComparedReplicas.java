@@ -5,7 +5,10 @@ import io.takhin.daemon.cluster.verify.ReplicaHashes.Applied;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Hashes;
 import java.util.Map;
 
-/** The replicas of a Raft group. Answers are by node, and lack each node that has once failed to answer. Blocks. */
+/**
+ * The replicas of a Raft group that are being compared. Answers are keyed by node id, and omit each node that has
+ * failed to answer once. Calls block.
+ */
 interface ComparedReplicas {
 
     /** The state of each replica at some time after it has applied an index. */

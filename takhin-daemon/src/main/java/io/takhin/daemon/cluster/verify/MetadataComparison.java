@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Compares the replicas of the metadata. While it changes, they hash it again until all have done so at one index. */
+/**
+ * Compares the replicas of the metadata. If the metadata changes meanwhile, the replicas hash it again until all have
+ * hashed it at the same index.
+ */
 final class MetadataComparison {
 
     private MetadataComparison() {}

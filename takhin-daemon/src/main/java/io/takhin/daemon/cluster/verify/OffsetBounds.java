@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * The offsets of a replica at or before a log index, and at or after it. Offsets never decrease, so those at the index
- * lie in between.
+ * Two readings of a replica's offsets: one at or before a log index, and one at or after it. Offsets never decrease, so
+ * the offsets at that index lie between the two.
  */
 record OffsetBounds(Range before, Range after) {
 
@@ -25,8 +25,8 @@ record OffsetBounds(Range before, Range after) {
     }
 
     /**
-     * The range that all replicas have; empty unless equal hashes of it prove them equal. If appends hide that a
-     * replica ended earlier than another, it has other records in this range.
+     * The offset range that all replicas have; empty unless equal hashes of that range prove the replicas equal. If
+     * later appends hide that one replica ended earlier than another, the two have different records in this range.
      */
     static Optional<Range> common(Collection<OffsetBounds> all, long exactOffset) {
         long start = 0;

@@ -58,7 +58,8 @@ final class PartitionComparison {
     ClusterVerify.Verified run(String group, long indexMin) {
         var before = offsets(indexMin, true);
         if (before.nodes.values().stream().anyMatch(extents -> extents.size() < undecided.size())) {
-            // A replica may not have created a partition yet. After that index, a missing one is gone.
+            // A replica may not have created a partition yet. Once it has applied the highest reported index, a missing
+            // partition is gone.
             before = offsets(before.index, false);
         }
         while (!undecided.isEmpty()) {
@@ -130,7 +131,7 @@ final class PartitionComparison {
         /** The nodes that have been reported, and are no longer compared. */
         private final List<Integer> excluded = new ArrayList<>();
 
-        /** How many of them differ. Unlike damaged ones, they count when a majority is determined. */
+        /** How many of the excluded nodes differ. Unlike damaged replicas, they count when a majority is determined. */
         private int differing;
 
         private int retries;

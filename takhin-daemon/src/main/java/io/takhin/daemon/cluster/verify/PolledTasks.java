@@ -22,7 +22,7 @@ final class PolledTasks<T> {
     /** The message of the failure that asks the peer to repeat its request. */
     static final String IN_PROGRESS = "the replica is still being read";
 
-    /** After this time without a request, the peer has given up. */
+    /** After this time without a request, the peer is assumed to have stopped waiting. */
     private static final Duration ABANDONED_AFTER = Duration.ofSeconds(15);
 
     private final Duration waitMax;
@@ -48,7 +48,7 @@ final class PolledTasks<T> {
         }
     }
 
-    /** Creates it; {@code waitMax} is how long one request waits for the result. */
+    /** Creates an empty set of tasks; {@code waitMax} is how long one request waits for the result. */
     PolledTasks(Duration waitMax, LongSupplier nanoTime) {
         this.waitMax = waitMax;
         this.nanoTime = nanoTime;

@@ -85,7 +85,7 @@ public final class ReplicaHashes {
             return new Applied(groups.metadata().machine().newest().index(), List.of(), List.of());
         }
         var image = data.machine().image();
-        // An image is published before the logs have its records.
+        // An image is published before the logs have its records, so wait until the current entry is applied.
         group.states().betweenEntries(() -> {});
         var extents = new ArrayList<ReplicaQuery.Extent>();
         var offline = new ArrayList<Offline>();
@@ -99,7 +99,7 @@ public final class ReplicaHashes {
                 }
             }
         });
-        // Read last, so that a replica that has applied this index has all of the records and markers.
+        // Read the index last, so that a replica that has applied it has all the reported records and markers.
         var index = new AtomicLong();
         group.states().betweenEntries(() -> index.set(group.states().lastApplied()));
         return new Applied(index.get(), extents, offline);
@@ -157,7 +157,7 @@ public final class ReplicaHashes {
 
     private Hashes hashRecords(DataGroupMember group, ReplicaQuery.Hash query, BooleanSupplier abandoned)
             throws IOException {
-        // Compaction would remove records of a range in favor of later ones.
+        // Pause compaction, which would remove records from a range in favor of later records with the same key.
         var pauses = query.extents().stream()
                 .map(extent -> groups.replicas().store().pauseCompaction(extent.partitionId()))
                 .toList();

@@ -8,10 +8,10 @@ import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
-import io.takhin.daemon.cluster.membership.DataGroupLocations;
-import io.takhin.daemon.cluster.membership.LocatedRaftGroup;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.daemon.cluster.status.DataGroupLocations;
+import io.takhin.daemon.cluster.status.LocatedRaftGroup;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Applied;
 import io.takhin.daemon.cluster.verify.ReplicaHashes.Hashes;
 import io.takhin.daemon.port.NodeTime;
@@ -140,7 +140,8 @@ public final class Verification {
     }
 
     /**
-     * An attempt that has found damage is final: the replica would be repaired during the next one, and not reported.
+     * The result of one attempt. An attempt that has found damage is final, because the replica would be repaired
+     * during the next attempt and the damage not reported.
      */
     private record Attempt(ClusterVerify.Verified verified, boolean isFinal) {}
 

@@ -46,7 +46,10 @@ public record ClusterControl(
     /** The config that limits what a node copies from others, in bytes per second (KIP-73). */
     public static final String COPY_THROTTLE = "follower.replication.throttled.rate";
 
-    /** The key for the ids of the recent writers of the continuous backup, which are kept like the names of configs. */
+    /**
+     * The key under which the ids of the recent writers of the continuous backup are stored, each as the name of a
+     * config.
+     */
     public static final String BACKUP_WRITERS = "backup:";
 
     /** The key for the {@link DeletionPause}. */
@@ -55,7 +58,9 @@ public record ClusterControl(
     /** The key for the {@link DisputedDefaults}. */
     public static final String DISPUTED_DEFAULTS = "defaults:";
 
-    /** The prefix of the configs that say who has set another one. Clients can neither see nor set them. */
+    /**
+     * The prefix of the hidden configs that record which user set another config. Clients can neither see nor set them.
+     */
     public static final String REQUESTER = "takhin.requester.";
 
     private static final String GROUP = "group:";
@@ -77,7 +82,7 @@ public record ClusterControl(
     /** The placement of each data group that is in use, by number; empty on a standalone node. */
     public List<DataGroupPlacement> placed() {
         return placement().groups().stream()
-                .filter(placement -> !placement.isGivenUp())
+                .filter(placement -> !placement.isAbandoned())
                 .toList();
     }
 
@@ -87,11 +92,11 @@ public record ClusterControl(
     }
 
     /** Whether a data group is retired, or is being replaced after the loss of its majority. */
-    public boolean isGivenUp(int group) {
-        return placed(group).filter(DataGroupPlacement::isGivenUp).isPresent();
+    public boolean isAbandoned(int group) {
+        return placed(group).filter(DataGroupPlacement::isAbandoned).isPresent();
     }
 
-    /** Whether the replicas of a node move to other nodes. */
+    /** Whether a node is marked as emptied, so that its replicas move to other nodes. */
     public boolean isEmptied(int node) {
         return placement().emptied().contains(node);
     }
@@ -135,7 +140,7 @@ public record ClusterControl(
                         group -> group.getKey().substring(GROUP.length()), Map.Entry::getValue));
     }
 
-    /** The value of a numeric config for a node: its own, or that of all nodes. */
+    /** The value of a numeric config for a node: the node's own value, or else the value that is set for all nodes. */
     public Optional<Long> number(int node, String name) {
         return Optional.ofNullable(configsOf(String.valueOf(node))
                         .getOrDefault(name, configsOf(ALL_NODES).get(name)))

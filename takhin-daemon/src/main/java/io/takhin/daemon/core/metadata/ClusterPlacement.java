@@ -30,7 +30,7 @@ public record ClusterPlacement(
         int dataGroups,
         @Nullable Long transactionsRecoveredMs) {
 
-    /** That of a standalone node, and of a cluster that is not formatted. */
+    /** The placement of a standalone node, and of a cluster that is not formatted. */
     public static final ClusterPlacement NONE =
             new ClusterPlacement(false, List.of(), List.of(), null, null, 0, 0, null);
 

@@ -27,7 +27,10 @@ final class ControlMachine {
             value = "refused with INVALID_CONFIG")
     private static final int CONFIG_CHARS_MAX = 500_000;
 
-    /** So many removed nodes stay marked as emptied, from which one that returns learns that it has no last copy. */
+    /**
+     * The number of removed nodes that stay marked as emptied. If such a node returns, the mark shows it that it does
+     * not hold the last copy of any records.
+     */
     private static final int REMOVED_MAX = 32;
 
     private ControlMachine() {}
@@ -67,7 +70,8 @@ final class ControlMachine {
     }
 
     /**
-     * Drops the marks of nodes that earlier changes have removed, except for the highest ids, which tend to be recent.
+     * Drops the drained and emptied marks of nodes that earlier changes have removed, except for the highest ids, which
+     * tend to be recent.
      */
     private static ClusterControl forgetRemoved(ClusterControl control, MembershipChange change) {
         var placement = control.placement();
@@ -139,7 +143,8 @@ final class ControlMachine {
         own.putAll(alter.set());
         alter.remove().forEach(own::remove);
         var next = control.withConfigs(alter.node(), own);
-        // Configs outlast their consumer groups. If they fill the limit, backups and recoveries must still work.
+        // Configs outlast their consumer groups and may fill the limit. Internal configs are not counted, so that
+        // backups and recoveries still work then.
         long chars = next.configs().entrySet().stream()
                 .filter(configs -> !ClusterControl.isInternal(configs.getKey()))
                 .flatMap(configs -> configs.getValue().entrySet().stream())

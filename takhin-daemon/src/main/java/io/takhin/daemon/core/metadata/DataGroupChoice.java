@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
  * The data groups for new partitions, as chosen by the proposer, which knows the reachable nodes.
  *
  * @param targets the data groups, which get the partitions in turn
- * @param added the first placements of those that the command adds, unless it is rejected
+ * @param added the first placements of the data groups that the command adds if it is accepted
  * @param assigned whether the first new partition goes to the first target, as for the assignment of a client
  */
 public record DataGroupChoice(List<Target> targets, List<DataGroupPlacement> added, boolean assigned) {

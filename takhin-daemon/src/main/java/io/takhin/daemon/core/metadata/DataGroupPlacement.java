@@ -67,13 +67,15 @@ public record DataGroupPlacement(
         return in(new DataGroupStage.Serving());
     }
 
-    /** The data group whose partitions it is taking over; empty unless it is the target of a handover. */
+    /**
+     * The data group whose partitions this group is taking over; empty unless this group is the target of a handover.
+     */
     public Optional<Integer> source() {
         return switch (stage) {
             case DataGroupStage.Halving(var source) -> Optional.of(source);
             case DataGroupStage.Taking(var source, var _) -> Optional.of(source);
             case DataGroupStage.Replacing(var source) -> Optional.of(source);
-            case DataGroupStage.Serving _, DataGroupStage.GivenUp _, DataGroupStage.Retired _ -> Optional.empty();
+            case DataGroupStage.Serving _, DataGroupStage.Abandoned _, DataGroupStage.Retired _ -> Optional.empty();
         };
     }
 
@@ -82,21 +84,24 @@ public record DataGroupPlacement(
         return new DataGroupPlacement(group, nodes, newReplicas, version, initialVoters, stage, newReassignment);
     }
 
-    /** The version after this one, with other nodes; this one if they are the same. */
+    /** The next version of this placement, on other nodes. Returns this placement if the nodes are unchanged. */
     DataGroupPlacement movedTo(List<Integer> newNodes) {
         var moved = new DataGroupPlacement(group, newNodes, replicas, version + 1, List.of(), stage, reassignment);
         return moved.nodes.equals(nodes) ? this : moved;
     }
 
-    /** A copy that is given up, and stays on these nodes until its replacement has taken over its partitions. */
-    DataGroupPlacement givenUp(List<Integer> remaining, int term) {
+    /**
+     * A copy for an abandoned data group, which stays on the remaining nodes until its replacement has taken over its
+     * partitions.
+     */
+    DataGroupPlacement abandoned(List<Integer> remaining, int term) {
         return new DataGroupPlacement(
-                group, remaining, replicas, version + 1, List.of(), new DataGroupStage.GivenUp(term), null);
+                group, remaining, replicas, version + 1, List.of(), new DataGroupStage.Abandoned(term), null);
     }
 
     /** Whether the group is out of use: it is being replaced after the loss of its majority, or it is retired. */
-    public boolean isGivenUp() {
-        return stage instanceof DataGroupStage.GivenUp || isRetired();
+    public boolean isAbandoned() {
+        return stage instanceof DataGroupStage.Abandoned || isRetired();
     }
 
     /** See {@link DataGroupStage.Retired}. */
@@ -104,7 +109,7 @@ public record DataGroupPlacement(
         return stage instanceof DataGroupStage.Retired;
     }
 
-    /** The replication factor that it can reach in a cluster in which this many nodes can have one. */
+    /** The replication factor that the data group can reach if {@code hosts} nodes can hold a replica. */
     public int replicasAmong(int hosts) {
         return Math.clamp(hosts, 1, Math.max(1, replicas));
     }
@@ -119,12 +124,12 @@ public record DataGroupPlacement(
         return nodes.stream().filter(node -> !members.contains(node)).toList();
     }
 
-    /** Those of these members that the group still has to remove. */
+    /** The members that the data group still has to remove, because they are not in this placement. */
     public List<Integer> removing(Collection<Integer> members) {
         return members.stream().filter(node -> !has(node)).toList();
     }
 
-    /** These nodes in the order of the reassignment; others follow. */
+    /** Sorts node ids into the order of the reassignment. Nodes that it does not name come last. */
     public List<Integer> ordered(List<Integer> some) {
         return reassignment == null
                 ? some

@@ -15,16 +15,19 @@ import java.util.List;
  */
 public sealed interface DataGroupStage {
 
-    /** It keeps its partitions, unless it is the source of a handover. */
+    /** The data group keeps its partitions, unless it is the source of a handover. */
     record Serving() implements DataGroupStage {}
 
-    /** It takes half of the partitions of a data group on the same nodes. */
+    /** The data group takes half of the partitions of a source group on the same nodes. */
     record Halving(int source) implements DataGroupStage {}
 
-    /** It takes certain partitions of a data group on the same nodes, at most {@link #PARTITIONS_MAX}. */
+    /**
+     * The data group takes the listed partitions, at most {@link #PARTITIONS_MAX}, from a source group on the same
+     * nodes.
+     */
     record Taking(int source, List<PartitionId> partitions) implements DataGroupStage {
 
-        /** Maximum number of partitions that a placement names. A larger handover is made of several. */
+        /** Maximum number of partitions that a placement names. More partitions are moved in several handovers. */
         public static final int PARTITIONS_MAX = 1000;
 
         /** Copies the first partitions of the list. */
@@ -33,16 +36,19 @@ public sealed interface DataGroupStage {
         }
     }
 
-    /** It takes all partitions of a data group that is {@link GivenUp}, from the replica on its only node. */
+    /**
+     * The data group takes all partitions of an abandoned ({@link Abandoned}) source group, from the source's replica
+     * on the new group's only node.
+     */
     record Replacing(int source) implements DataGroupStage {}
 
     /**
-     * It has permanently lost its majority, and acknowledges nothing any more.
+     * The data group is abandoned: it has permanently lost its majority, and acknowledges nothing any more.
      *
-     * @param term a term that it has not exceeded, also on the lost nodes
+     * @param term an upper bound of its term on all nodes, including the lost ones
      */
-    record GivenUp(int term) implements DataGroupStage {}
+    record Abandoned(int term) implements DataGroupStage {}
 
-    /** It has no partitions and is never used again, so all of its replicas are deleted. */
+    /** The data group has no partitions and is never used again, so all of its replicas are deleted. */
     record Retired() implements DataGroupStage {}
 }

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The time between a recovery and its acknowledgement by an operator. The metadata may have returned to an earlier
- * state, so no records are deleted because of it. The pause is stored like a config, so that it reaches all nodes and
- * outlasts restarts. After the recovery of only a data group, it applies only to the removed replicas, which may have
- * records that the continued one lacks.
+ * The time between a recovery and its acknowledgement by an operator. The recovery may have returned the metadata to an
+ * earlier state, so no records are deleted on the basis of that metadata. The pause is stored like a config, so that it
+ * reaches all nodes and outlasts restarts. If only a data group was recovered, the pause applies only to the removed
+ * replicas, which may have records that the replica chosen by the recovery lacks.
  */
 public final class DeletionPause {
 
@@ -21,17 +21,17 @@ public final class DeletionPause {
 
     private DeletionPause() {}
 
-    /** The command that begins it. */
+    /** The command that begins the pause. */
     public static MetadataCommand begin() {
         return new MetadataCommand.AlterNodeConfigs(ClusterControl.DELETION_PAUSE, Map.of(CONFIG, ""), List.of());
     }
 
-    /** Whether it has begun and not ended. */
+    /** Whether the pause is in effect. */
     public static boolean isIn(MetadataImage image) {
         return image.control().configsOf(ClusterControl.DELETION_PAUSE).containsKey(CONFIG);
     }
 
-    /** The image in which removed replicas are kept. */
+    /** Returns a copy of the image that is marked so that nodes keep removed replicas. */
     static MetadataImage keepingCopies(MetadataImage image) {
         var configs = new TreeMap<>(image.control().configsOf(ClusterControl.DELETION_PAUSE));
         configs.put(COPIES, "");
@@ -45,14 +45,14 @@ public final class DeletionPause {
                 || image.control().configsOf(ClusterControl.DELETION_PAUSE).containsKey(COPIES);
     }
 
-    /** What the health says if only removed replicas are kept. */
+    /** The health warning that removed replicas are kept; empty if they are not, or if the full pause is in effect. */
     public static Optional<String> warning(MetadataImage image) {
         return keepsCopies(image) && !isIn(image)
                 ? Optional.of("after a recovery, the nodes keep the replicas that it has not continued in logs/.trash")
                 : Optional.empty();
     }
 
-    /** What the health says about it; empty outside of it. */
+    /** The health problem that reports the pause; empty if the pause is not in effect. */
     public static Optional<String> problem(MetadataImage image) {
         return isIn(image)
                 ? Optional.of("retention and compaction are paused, because a recovery may have undone changes of"

@@ -11,17 +11,17 @@ import java.util.stream.Stream;
  * @param number 0 for a partition of a new topic. Of the data groups that have a partition on a node, only the one with
  *     the highest number writes, truncates or deletes its log
  * @param epochBase what is added to a term of the data group to get the partition's leader epoch; may be negative
- * @param recoveries ascending leader epochs before each of which a recovery may have shortened the log, so that the
- *     later leaders may use offsets again
+ * @param recoveries leader epochs in ascending order. Before each of them a recovery may have shortened the log, so
+ *     later leaders may reuse offsets
  */
 public record Generation(int number, int epochBase, List<Integer> recoveries) {
 
-    /** That of a partition whose leader epochs are the terms of its first data group. */
+    /** The generation of a partition whose leader epochs are the terms of its first data group. */
     public static final Generation FIRST = new Generation(0, 0);
 
     /**
-     * The generations and leader epochs that are reserved for each recovery epoch. A recovery of the metadata may
-     * forget partitions, handovers and other recoveries, whose numbers readers and data groups still know.
+     * The number of generations and leader epochs that are reserved for each recovery epoch. A recovery of the metadata
+     * may lose partitions, handovers and other recoveries whose numbers readers and data groups still know.
      */
     static final int RANGE_SIZE = 1_000_000;
 
@@ -33,17 +33,17 @@ public record Generation(int number, int epochBase, List<Integer> recoveries) {
         recoveries = List.copyOf(recoveries);
     }
 
-    /** That of a partition that was never recovered. */
+    /** Creates the generation of a partition that was never recovered. */
     public Generation(int number, int epochBase) {
         this(number, epochBase, List.of());
     }
 
-    /** That of a new partition, whose leader in this term has epoch 0. */
+    /** The generation of a new partition, whose leader epoch is 0 in the given term. */
     static Generation beginningIn(int term) {
         return new Generation(0, -term);
     }
 
-    /** The leader epoch in a term of the data group; -1 if the term is unknown, which is any negative one. */
+    /** The leader epoch in a term of the data group; -1 if the term is negative, which means unknown. */
     public int leaderEpoch(int term) {
         return term < 0 ? -1 : Math.max(0, Math.addExact(epochBase, term));
     }
@@ -63,7 +63,10 @@ public record Generation(int number, int epochBase, List<Integer> recoveries) {
         return new Generation(number + 1, Math.addExact(epochBase, epochShift), recoveries);
     }
 
-    /** This generation as that of a partition whose log a recovery continues, see {@link MetadataIndex#range}. */
+    /**
+     * Returns this generation adjusted for a partition whose log a recovery continues: the number and the epoch base
+     * are raised to at least the start of the {@link MetadataIndex#range}.
+     */
     Generation recoveredIn(int range) {
         int first = firstOf(range);
         var added = Stream.concat(Stream.of(epochBase), starts(range).filter(start -> start > epochBase));
@@ -74,8 +77,8 @@ public record Generation(int number, int epochBase, List<Integer> recoveries) {
     }
 
     /**
-     * This generation as that of a partition that is added to a topic, which may have had it in an earlier recovery
-     * epoch.
+     * Returns this generation moved into the given range, for a partition that is added to a topic. The topic may have
+     * had the same partition in an earlier recovery epoch.
      */
     Generation addedIn(int range) {
         int first = firstOf(range);
@@ -86,7 +89,10 @@ public record Generation(int number, int epochBase, List<Integer> recoveries) {
         return Math.min(range, RANGES) * RANGE_SIZE;
     }
 
-    /** A log may have records of each earlier recovery epoch, whatever the metadata remembers. */
+    /**
+     * The first leader epoch of each range from 1 to the given one. All count as recoveries, because a log may have
+     * records of any earlier recovery epoch, whatever the metadata remembers.
+     */
     private static Stream<Integer> starts(int range) {
         return IntStream.rangeClosed(1, Math.min(range, RANGES)).mapToObj(Generation::firstOf);
     }

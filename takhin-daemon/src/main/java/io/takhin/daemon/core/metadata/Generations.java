@@ -9,7 +9,7 @@ import java.util.function.IntFunction;
  * The {@link Generation} of each partition of a topic. Partitions are created and handed over in ranges, so even a
  * large topic has few runs.
  *
- * @param runs those of the partitions that are not in {@link Generation#FIRST}
+ * @param runs the runs of the partitions that are not in {@link Generation#FIRST}
  */
 public record Generations(List<Run> runs) {
 
@@ -24,7 +24,7 @@ public record Generations(List<Run> runs) {
         runs = List.copyOf(runs);
     }
 
-    /** The shortest form for a topic with these data groups, by partition number. */
+    /** Builds the fewest runs for a topic, given the data group and the generation of each partition by its number. */
     public static Generations of(List<Integer> groups, IntFunction<Generation> ofPartition) {
         var runs = new ArrayList<Run>();
         var lastRuns = new HashMap<Integer, Integer>();
@@ -43,7 +43,7 @@ public record Generations(List<Run> runs) {
         return new Generations(runs);
     }
 
-    /** Whether a partition was recovered. */
+    /** Whether any partition of the topic was recovered. */
     public boolean hasRecovery() {
         return runs.stream().anyMatch(run -> run.generation.lastRecovery().isPresent());
     }

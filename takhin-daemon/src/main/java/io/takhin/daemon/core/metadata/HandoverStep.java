@@ -28,7 +28,10 @@ public record HandoverStep(int from, int to, List<PartitionId> partitions, int e
     /** Maximum number of partitions in one step. They accept no records while they are handed over. */
     public static final int PARTITIONS_MAX = 1000;
 
-    /** Maximum number of partitions whose state travels in one entry, and so of one topic in a step. */
+    /**
+     * Maximum number of partitions whose state is sent in one log entry. This also limits the partitions of one topic
+     * in a step.
+     */
     public static final int PART_MAX = 50;
 
     /** Copies the list. */
@@ -42,8 +45,8 @@ public record HandoverStep(int from, int to, List<PartitionId> partitions, int e
     }
 
     /**
-     * Divides the partitions into at least one part of up to {@link #PART_MAX}. All those of a topic are in the same
-     * part.
+     * Divides the partitions into one or more parts of at most {@link #PART_MAX}. The partitions of a topic are all in
+     * the same part.
      */
     public List<List<PartitionId>> parts() {
         var parts = new ArrayList<List<PartitionId>>(List.of(new ArrayList<>()));
@@ -58,7 +61,7 @@ public record HandoverStep(int from, int to, List<PartitionId> partitions, int e
         return parts;
     }
 
-    /** Whether a partition of this topic changes its group. */
+    /** Whether this step hands over a partition of the topic. */
     public boolean has(TopicState topic) {
         return partitions.stream().anyMatch(partition -> partition.topicId().equals(topic.id()));
     }
@@ -69,7 +72,8 @@ public record HandoverStep(int from, int to, List<PartitionId> partitions, int e
     }
 
     /**
-     * The topic with the changed partitions in their next group and generation, given the {@link MetadataIndex#range}.
+     * Returns the topic with this step's partitions in the target data group and in their next generation, given the
+     * {@link MetadataIndex#range}.
      */
     public TopicState handedOver(TopicState topic, int range) {
         var numbers = partitions.stream()

@@ -3,11 +3,11 @@ package io.takhin.daemon.core.metadata;
 import java.util.List;
 
 /**
- * What a request about the members is checked against. Its command names this state, and is rejected if another request
- * has changed it since.
+ * The state that a membership request is checked against. The request's command carries this state, and is rejected if
+ * another request has changed it since.
  *
  * @param last the id of the last completed membership change
- * @param running the id of the one in progress, empty for none
+ * @param running the id of the change in progress, empty for none
  */
 public record MemberMarks(String last, String running, List<Integer> drained, List<Integer> emptied) {
 

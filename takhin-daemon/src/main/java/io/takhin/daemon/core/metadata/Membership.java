@@ -55,12 +55,12 @@ public record Membership(List<NodeAddress> voters, List<NodeAddress> learners) {
         return new Membership(rest.voters, plus(rest.learners, node));
     }
 
-    /** A copy in which those of these nodes that are members vote. */
+    /** A copy in which the given nodes are voters. Ids of non-members are ignored. */
     public Membership withVotes(Set<Integer> ids) {
         return withVoters(node -> votes(node.id()) || ids.contains(node.id()));
     }
 
-    /** A copy in which those of these nodes that are members are learners. */
+    /** A copy in which the given nodes are learners. Ids of non-members are ignored. */
     public Membership withoutVotes(Set<Integer> ids) {
         return withVoters(node -> votes(node.id()) && !ids.contains(node.id()));
     }

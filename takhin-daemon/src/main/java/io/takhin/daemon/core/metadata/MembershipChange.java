@@ -47,7 +47,7 @@ public record MembershipChange(
         return rollingBack || step == steps.size() - 1;
     }
 
-    /** Whether a member is none after the last step. */
+    /** Whether this change removes a node: it is a member before the change, but not after the last step. */
     public boolean removes(int node) {
         return before.member(node).isPresent() && steps.getLast().member(node).isEmpty();
     }

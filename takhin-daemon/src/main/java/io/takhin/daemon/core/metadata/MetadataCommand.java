@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface MetadataCommand {
 
     /**
-     * The first command of a cluster. In a restored or converted one it only adds the placements.
+     * The first command of a cluster. In a restored or converted cluster it only adds the placements.
      *
      * @param voters the ids of the initial voters, which begin with all data groups; empty on a standalone node
      */
@@ -140,7 +140,7 @@ public sealed interface MetadataCommand {
      */
     record StartChange(
             MembershipChange change, String last, @Nullable MemberMarks checked) implements MetadataCommand {
-        /** Starts a change whichever nodes are drained. */
+        /** Starts a change regardless of which nodes are drained. */
         public StartChange(MembershipChange change, String last) {
             this(change, last, null);
         }
@@ -155,7 +155,7 @@ public sealed interface MetadataCommand {
     /**
      * Ends a membership change at its current state, because some of its nodes are lost.
      *
-     * @param id that of the change; null for any
+     * @param id the id of the change; null for any change
      */
     record AbandonChange(@Nullable String id) implements MetadataCommand {}
 
@@ -247,12 +247,12 @@ public sealed interface MetadataCommand {
             boolean drained,
             @Nullable Boolean emptied,
             @Nullable MemberMarks checked) implements MetadataCommand {
-        /** Changes the node in any state of the cluster. */
+        /** Drains or undrains a node without checking that the state of the members is unchanged. */
         public DrainNode(int id, boolean drained, @Nullable Boolean emptied) {
             this(id, drained, emptied, null);
         }
 
-        /** Changes only whether the node leads. */
+        /** Drains or undrains a node without changing whether it is emptied. */
         public DrainNode(int id, boolean drained) {
             this(id, drained, null);
         }

@@ -128,7 +128,7 @@ public final class MetadataImage {
         return existing(name, null);
     }
 
-    /** The same only if it has this id, unless that is null. */
+    /** The topic with this name, or a rejection. Unless {@code id} is null, the topic must also have that id. */
     public Outcome<TopicState> existing(String name, @Nullable TopicId id) {
         return topic(name)
                 .filter(topic -> id == null || topic.id().equals(id))
@@ -192,7 +192,9 @@ public final class MetadataImage {
                 .map(topic -> topic.groups().get(id.partition()));
     }
 
-    /** The name of a partition in messages, such as {@code orders-3}. It has the topic's id if that is unknown. */
+    /**
+     * The name of a partition in messages, such as {@code orders-3}. If the topic is unknown, its id replaces its name.
+     */
     public String nameOf(PartitionId id) {
         return topic(id.topicId())
                 .map(topic -> topic.name() + "-" + id.partition())
@@ -353,7 +355,10 @@ public final class MetadataImage {
                 collisionKeys.minus(TopicNames.collisionKey(topic.name())));
     }
 
-    /** Carries the sums forward, because each of thousands of creations in one request needs them. */
+    /**
+     * Adds a topic and updates the cached sums incrementally, because one request may create thousands of topics and
+     * each creation needs the sums.
+     */
     private MetadataImage created(TopicState topic) {
         var next = withTopics(
                 topics.plus(topic.id(), topic),

@@ -15,29 +15,32 @@ public final class MetadataIndex {
 
     private MetadataIndex() {}
 
-    /** The command from which on indexes are higher than all those of earlier epochs. */
+    /**
+     * The command that begins a recovery epoch. From then on, metadata indexes are higher than all indexes of earlier
+     * epochs.
+     */
     public static MetadataCommand beginEpoch(int number) {
         return set(EPOCH, number);
     }
 
-    /** That of an image at a log index. */
+    /** The metadata index of an image at a log index. */
     public static long of(MetadataImage image, long logIndex) {
         return of(get(image, EPOCH), logIndex);
     }
 
-    /** That of a log index in a recovery epoch. */
+    /** The metadata index of a log index in a recovery epoch. */
     public static long of(int epoch, long logIndex) {
         return ((long) epoch << LOG_INDEX_BITS) + logIndex;
     }
 
-    /** Whether the metadata had been recovered before an index. */
+    /** Whether a metadata index was assigned after a recovery of the metadata. */
     public static boolean isAfterRecovery(long index) {
         return index >> LOG_INDEX_BITS > 0;
     }
 
     /**
-     * The command with which a restored cluster continues the {@link #range} of the saved one, given its highest leader
-     * epoch.
+     * The command with which a restored cluster continues the {@link #range} of the backed-up cluster, given the
+     * highest leader epoch of that cluster.
      */
     public static MetadataCommand restoredAfter(long leaderEpoch) {
         return set(RESTORED_RANGE, Math.toIntExact(leaderEpoch / Generation.RANGE_SIZE));

@@ -37,7 +37,7 @@ public record Mirror(
         stops = List.copyOf(stops);
     }
 
-    /** Its stopped partitions. */
+    /** The mirror's stopped partitions. */
     public Set<PartitionId> stopped() {
         return stops.stream().map(MirrorStop::id).collect(Collectors.toUnmodifiableSet());
     }

@@ -13,7 +13,7 @@ public sealed interface MirrorChange {
     /** The mirror's name. */
     String name();
 
-    /** Creates a mirror; the same one again has no effect. */
+    /** Creates a mirror. Repeating the same command has no effect. */
     record Create(String name, MirrorSource source, String sourceClusterId, MirrorSettings settings)
             implements MirrorChange {}
 
@@ -25,7 +25,7 @@ public sealed interface MirrorChange {
         }
     }
 
-    /** Stops partitions. One that is stopped keeps its first cause. */
+    /** Stops partitions. A partition that is already stopped keeps its first cause. */
     record Stop(String name, List<MirrorStop> stops) implements MirrorChange {
         /** Copies the list. */
         public Stop {

@@ -34,7 +34,10 @@ public final class PartitionMoves {
         return Optional.ofNullable(requested.get(id));
     }
 
-    /** The lowest replication factor that a partition of a topic has or is going to get, if it is below a number. */
+    /**
+     * The lowest present or requested replication factor among the partitions of a topic; empty unless it is below
+     * {@code replicas}.
+     */
     public Optional<Integer> factorBelow(TopicState topic, int replicas) {
         var placed = Set.copyOf(topic.groups()).stream()
                 .flatMap(group -> image.control().placed(group).stream())

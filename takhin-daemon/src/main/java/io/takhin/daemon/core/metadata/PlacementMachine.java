@@ -30,14 +30,17 @@ public final class PlacementMachine {
     @Limit(of = "Data groups of a cluster", value = "no more are added")
     public static final int GROUPS_MAX = 512;
 
-    /** The elections that the lost nodes of a data group may have held without any survivor. */
+    /**
+     * The number of elections that the lost nodes of a data group are assumed to have held, at most, unseen by any
+     * survivor.
+     */
     private static final int TERMS_UNSEEN = 10_000;
 
     private PlacementMachine() {}
 
     /**
-     * The replication factor of the data groups for a topic that requests one. A topic that is on all voters of a small
-     * cluster gets the default, so that it gains replicas as the cluster grows.
+     * The replication factor of the data groups for a topic with the requested replication factor. A topic that is on
+     * all voters of a small cluster gets the default, so that it gains replicas as the cluster grows.
      */
     public static int replicasFor(int requested, int voters) {
         return requested < voters ? requested : Math.max(requested, REPLICAS);
@@ -82,8 +85,8 @@ public final class PlacementMachine {
         var next = placement.of(placement.groups().stream()
                 .map(group -> group.with(group.replicas(), null))
                 .toList());
-        // Requests for certain nodes end, like the reassignments that they would become. Their replication factors
-        // stay.
+        // Pending requests for specific nodes lose their node lists, just as the reassignments end. They keep their
+        // replication factors.
         var targets = RequestedMove.byPartition(next.requested());
         targets.replaceAll((_, target) -> ReplicaTarget.anywhere(target.replicas()));
         targets.entrySet()
@@ -112,15 +115,15 @@ public final class PlacementMachine {
     }
 
     private static boolean isValid(DataGroupPlacement placement) {
-        return !placement.nodes().isEmpty() && placement.replicas() > 0 && !placement.isGivenUp();
+        return !placement.nodes().isEmpty() && placement.replicas() > 0 && !placement.isAbandoned();
     }
 
-    /** Whether a data group can be added. There is always room for one that replaces a lost one. */
+    /** Whether a data group can be added. There is always room for a group that replaces a lost group. */
     private static boolean isNext(ClusterPlacement all, DataGroupPlacement added) {
         return !all.groups().isEmpty()
                 && added.group() == all.nextNumber()
                 && !added.initialVoters().isEmpty()
-                && all.groups().stream().filter(group -> !group.isGivenUp()).count() <= GROUPS_MAX;
+                && all.groups().stream().filter(group -> !group.isAbandoned()).count() <= GROUPS_MAX;
     }
 
     /**
@@ -131,14 +134,14 @@ public final class PlacementMachine {
         return added.source().isEmpty()
                 || added.source()
                         .flatMap(all::group)
-                        .filter(parent -> !parent.isGivenUp() && !all.isSplitting(parent.group()))
+                        .filter(parent -> !parent.isAbandoned() && !all.isSplitting(parent.group()))
                         .filter(parent -> parent.nodes().equals(added.nodes()))
                         .isPresent();
     }
 
     private static boolean isOutdated(ClusterPlacement all, DataGroupPlacement known, DataGroupPlacement wanted) {
         var step = all.handoverStep();
-        return known.isGivenUp()
+        return known.isAbandoned()
                 || wanted.version() != known.version()
                 || wanted.replicas() != known.replicas()
                 || (!wanted.initialVoters().isEmpty() && !wanted.initialVoters().equals(known.initialVoters()))
@@ -173,7 +176,7 @@ public final class PlacementMachine {
                         .distinct()
                         .allMatch(target -> target.term() >= 0
                                 && chosen.group(target.group())
-                                        .filter(group -> !group.isGivenUp())
+                                        .filter(group -> !group.isAbandoned())
                                         .filter(group -> group.replicas() == replicas
                                                 || group.replicas() == Math.max(replicas, REPLICAS))
                                         .isPresent());
@@ -210,10 +213,11 @@ public final class PlacementMachine {
     static Decision retire(MetadataImage image, int number) {
         var all = image.control().placement();
 
-        boolean possible = all.group(number).filter(group -> !group.isGivenUp()).isPresent()
-                && image.partitionsIn(number) == 0
-                && !all.isSplitting(number)
-                && image.control().placed().size() > 1;
+        boolean possible =
+                all.group(number).filter(group -> !group.isAbandoned()).isPresent()
+                        && image.partitionsIn(number) == 0
+                        && !all.isSplitting(number)
+                        && image.control().placed().size() > 1;
         return possible
                 ? accept(image, all.retiring(number), List.of())
                 : Decision.reject(CHANGE_IN_PROGRESS, "data group " + number + " is in use, or was retired meanwhile");
@@ -228,14 +232,14 @@ public final class PlacementMachine {
         var all = image.control().placement();
         var lost = next.source()
                 .flatMap(all::group)
-                .filter(group -> !group.isGivenUp() && next.stage() instanceof DataGroupStage.Replacing);
+                .filter(group -> !group.isAbandoned() && next.stage() instanceof DataGroupStage.Replacing);
         if (lost.isEmpty() || !isValid(next) || !isNext(all, next)) {
             return Decision.reject(INVALID_REQUEST, "there is no such data group, or it was replaced meanwhile");
         }
-        // The lost group may itself be a replacement that has not got all partitions yet. The others then count as its
-        // own.
+        // The lost group may itself be a replacement that has not received all partitions yet. The partitions that its
+        // source still has then count as the lost group's.
         var earlier =
-                lost.flatMap(DataGroupPlacement::source).flatMap(all::group).filter(DataGroupPlacement::isGivenUp);
+                lost.flatMap(DataGroupPlacement::source).flatMap(all::group).filter(DataGroupPlacement::isAbandoned);
         var numbers = Stream.concat(lost.stream(), earlier.stream())
                 .map(DataGroupPlacement::group)
                 .toList();
@@ -245,32 +249,32 @@ public final class PlacementMachine {
             return Decision.reject(
                     CHANGE_IN_PROGRESS, "partitions of data-" + step.from() + " are still changing their data group");
         }
-        var given = lost.get().givenUp(next.nodes(), Math.max(0, command.lostTerm()) + TERMS_UNSEEN);
+        var abandoned = lost.get().abandoned(next.nodes(), Math.max(0, command.lostTerm()) + TERMS_UNSEEN);
         var after = all.handoverStep(null)
                 .of(all.groups().stream()
                         .map(group -> group.source().equals(next.source()) ? group.complete() : group)
                         .toList())
-                .with(given);
+                .with(abandoned);
         if (command.transactionsRecoveredMs() != null) {
             after = after.withTransactionsRecovered(command.transactionsRecoveredMs());
         }
         var events = new ArrayList<MetadataEvent>();
         if (earlier.isPresent()) {
             after = after.retiring(earlier.get().group());
-            events.addAll(handedOver(image, earlier.get(), given.group(), 0));
+            events.addAll(handedOver(image, earlier.get(), abandoned.group(), 0));
         }
         var keeping = DeletionPause.keepingCopies(image);
         if (!command.withoutRecords()) {
             return accept(keeping, after.with(next), events);
         }
-        events.addAll(handedOver(image.with(events), given, next.group(), DataGroupPlacement.FIRST_LEADER_TERM));
-        return accept(keeping, after.with(next.complete()).retiring(given.group()), events);
+        events.addAll(handedOver(image.with(events), abandoned, next.group(), DataGroupPlacement.FIRST_LEADER_TERM));
+        return accept(keeping, after.with(next.complete()).retiring(abandoned.group()), events);
     }
 
-    /** Assigns all partitions of a data group that is given up to another one, without their state. */
+    /** Assigns all partitions of an abandoned data group to another group, without their state. */
     private static List<MetadataEvent> handedOver(MetadataImage image, DataGroupPlacement from, int to, int toTerm) {
         int shift =
-                HandoverStep.epochShift(from.stage() instanceof DataGroupStage.GivenUp(var term) ? term : 0, toTerm);
+                HandoverStep.epochShift(from.stage() instanceof DataGroupStage.Abandoned(var term) ? term : 0, toTerm);
         return image.topicsByName().stream()
                 .filter(topic -> topic.groups().contains(from.group()))
                 .map(topic -> handedOver(topic.handedOver(
@@ -319,7 +323,7 @@ public final class PlacementMachine {
                         .toList());
     }
 
-    /** Accepts another placement, together with changes of topics. */
+    /** Accepts a command with a new cluster placement and the given topic events. */
     static Decision accept(MetadataImage image, ClusterPlacement next, List<MetadataEvent> ofTopics) {
         var events = new ArrayList<MetadataEvent>();
         if (next.nextNumber() > image.dataGroups()) {

@@ -47,9 +47,9 @@ final class ReassignmentMachine {
     }
 
     /**
-     * Stores requests, in place of earlier ones for the same partitions. A request for the replicas that a partition
-     * has anyway only withdraws the earlier one. As in Kafka, a topic's replication factor is that of its partition 0.
-     * The caller has checked that the nodes are voters.
+     * Stores requests, replacing earlier requests for the same partitions. A request for the replicas that a partition
+     * already has only withdraws the earlier request. As in Kafka, a topic's replication factor is that of its
+     * partition 0. The caller has checked that the nodes are voters.
      */
     static Decision request(MetadataImage image, List<RequestedMove> moves) {
         return request(image, moves, replicas -> replicas);
@@ -113,7 +113,7 @@ final class ReassignmentMachine {
     static Decision start(MetadataImage image, StartRequestedMove command) {
         var all = image.control().placement();
         var wanted = command.placement();
-        var known = all.group(wanted.group()).filter(group -> !group.isGivenUp());
+        var known = all.group(wanted.group()).filter(group -> !group.isAbandoned());
         var targets = RequestedMove.byPartition(all.requested());
         var partitions = image.partitionsOf(wanted.group()).toList();
         boolean current = known.isPresent()

@@ -20,7 +20,7 @@ public record ReplicaAssignment(List<List<Integer>> nodes) {
     public static final ReplicaAssignment NONE = new ReplicaAssignment(List.of());
 
     /** Maximum number of assigned nodes of a topic over all partitions, which limits the size of its entry. */
-    public static final int NAMES_MAX = 8192;
+    public static final int ASSIGNED_NODES_MAX = 8192;
 
     /** Copies the lists and removes empty ones at the end, so that equal assignments are equal. */
     public ReplicaAssignment {
@@ -72,9 +72,9 @@ public record ReplicaAssignment(List<List<Integer>> nodes) {
             return Optional.of("a partition is assigned to " + twice.get() + ", which has a duplicate");
         }
         int names = nodes.stream().mapToInt(List::size).sum();
-        return names <= NAMES_MAX
+        return names <= ASSIGNED_NODES_MAX
                 ? Optional.empty()
-                : Optional.of("the assignment of a topic has at most " + NAMES_MAX
+                : Optional.of("the assignment of a topic has at most " + ASSIGNED_NODES_MAX
                         + " nodes over all its partitions, not " + names);
     }
 }

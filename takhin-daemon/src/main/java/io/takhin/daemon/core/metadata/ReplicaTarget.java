@@ -28,7 +28,7 @@ public record ReplicaTarget(int replicas, List<Integer> nodes) {
 
     /** Whether the partitions of a data group with this placement have these replicas, or are moving to them. */
     public boolean isMetBy(DataGroupPlacement group) {
-        return !group.isGivenUp()
+        return !group.isAbandoned()
                 && replicas == group.replicas()
                 && (nodes.isEmpty() || nodes.equals(group.ordered(group.nodes())));
     }

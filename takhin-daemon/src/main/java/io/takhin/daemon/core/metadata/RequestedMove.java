@@ -9,7 +9,7 @@ import java.util.Map;
 
 /**
  * A client's request for other replicas of some partitions of a topic. It stays in the metadata until these partitions
- * are in a data group without any others, and that group's placement has been changed.
+ * are in a data group that has no other partitions, and that group's placement has been changed.
  *
  * @param partitions the numbers of the partitions
  */

@@ -55,7 +55,7 @@ public final class TopicDistribution {
                 .findFirst()
                 .or(() -> image.control()
                         .placed(topic.groups().getFirst())
-                        .filter(first -> !first.isGivenUp())
+                        .filter(first -> !first.isAbandoned())
                         .map(DataGroupPlacement::replicas))
                 .orElse(Math.max(topic.replicationFactor(), PlacementMachine.REPLICAS));
     }

@@ -64,13 +64,14 @@ public record TopicState(
         this(id, name, groups, replicationFactor, configs, createdAtMs, assignment, null, Generations.NONE);
     }
 
-    /** Whether the mirror with this name writes its records. */
+    /** Whether the mirror with this name writes the topic's records. */
     public boolean isMirroredBy(String mirrorName) {
         return mirror != null && mirror.mirror().equals(mirrorName);
     }
 
     /**
-     * The refusal of a change of its configs or partitions, which follow the source while it is mirrored.
+     * The refusal of a change of the topic's configs or partitions, which follow the source while the topic is
+     * mirrored.
      *
      * @param by the mirror that makes the change, null for a client
      */
@@ -85,8 +86,8 @@ public record TopicState(
     }
 
     /**
-     * The refusal to delete it or its records; empty unless it is protected. A copy is not before its promotion, since
-     * its configs can't be changed.
+     * The refusal to delete the topic or its records; empty unless the topic is protected. A mirrored topic is not
+     * protected until it is promoted, because clients can't change its configs to lift the protection.
      */
     public Optional<Rejection> deletionRefusal() {
         return mirror == null && "true".equals(configs.get(PROTECTION))

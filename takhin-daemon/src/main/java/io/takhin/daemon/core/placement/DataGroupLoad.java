@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * How much a data group stores and is written, as measured on one of its replicas.
+ * The size and the write load of a data group, as measured on one of its replicas.
  *
  * @param partitions the number of partitions that were measured, -1 if unknown
  * @param total the sum over its partitions
@@ -65,7 +65,7 @@ public record DataGroupLoad(int partitions, Load total, List<Partition> heaviest
         }
     }
 
-    /** A respect in which data groups can be skewed. */
+    /** A measure by which data groups can be skewed. */
     enum Measure {
         SIZE,
         WRITES;

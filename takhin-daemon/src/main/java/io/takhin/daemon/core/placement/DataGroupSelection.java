@@ -20,20 +20,22 @@ import java.util.stream.Stream;
 /**
  * Chooses or adds the data groups for new partitions.
  *
- * @param busy the numbers of the data groups with partitions that clients want elsewhere
+ * @param busy the numbers of the data groups with partitions that clients have requested to move
  */
 record DataGroupSelection(PlacementView view, Set<Integer> busy) {
 
     /**
      * Chooses the data groups with the replication factor that have a majority of reachable nodes and are not waiting
-     * to get other replicas, and if possible have all of theirs. While the cluster does not balance, those in fewer
-     * racks than possible are left out. If there is none, data groups are added. For a replication factor other than
-     * the default they are also added while there are fewer than nodes. No more are added than the partitions can fill.
+     * to get other replicas. Groups that have all their replicas are preferred. While the cluster does not balance,
+     * groups in fewer racks than possible are left out. If no group qualifies, data groups are added. For a replication
+     * factor other than the default, groups are also added while there are fewer groups than nodes. No more groups are
+     * added than the partitions can fill.
      */
     Outcome<DataGroupChoice> anywhere(int replicationFactor, int partitions) {
         int replicas = PlacementMachine.replicasFor(replicationFactor, view.nodes.size());
         var usable = usable(replicas);
-        // Splits add the data groups of the default replication factor, so none is missing here while one is usable.
+        // Data groups of the default replication factor are added by splits, so this method adds none as long as one of
+        // them is usable.
         int missing = usable.isEmpty()
                 ? Math.min(view.available(), view.wanted(replicas))
                 : replicas == PlacementMachine.REPLICAS
@@ -68,8 +70,8 @@ record DataGroupSelection(PlacementView view, Set<Integer> busy) {
     }
 
     /**
-     * The number of racks that a data group needs to get new partitions: as many as an added one would have. It is 0 if
-     * none can be added, or if the cluster balances, which distributes each group over the racks anyway.
+     * The number of racks that a data group must span to get new partitions: as many as a newly added group would span.
+     * It is 0 if no group can be added, or if the cluster balances, which distributes each group over the racks anyway.
      */
     private int racksMin(Placer placer, int replicas) {
         if (view.balances() || view.room(view.placed) <= 0) {
@@ -87,7 +89,10 @@ record DataGroupSelection(PlacementView view, Set<Integer> busy) {
                 && (group.nodes().containsAll(members) || hasMajorityDuringMove(group, members));
     }
 
-    /** This node may not know how far a move is, so any mixture of the old and the new nodes must have a majority. */
+    /**
+     * This node may not know how far a move has progressed, so any mixture of the old and the new nodes must have a
+     * reachable majority.
+     */
     private boolean hasMajorityDuringMove(DataGroupPlacement group, List<Integer> members) {
         long unreachable = Stream.concat(members.stream(), group.nodes().stream())
                 .distinct()
@@ -97,7 +102,8 @@ record DataGroupSelection(PlacementView view, Set<Integer> busy) {
     }
 
     /**
-     * The metadata has a leader, so most voters run, even if this node has only just started and has not polled them.
+     * Whether a majority of these nodes is reachable. That is assumed for the set of all voters: the metadata group has
+     * a leader, so most voters run, even if this node has only just started and has not polled them.
      */
     private boolean hasMajority(List<Integer> ids) {
         return view.nodes.keySet().equals(Set.copyOf(ids))
@@ -131,7 +137,7 @@ record DataGroupSelection(PlacementView view, Set<Integer> busy) {
                 return added.getLast();
             }));
         }
-        // As for reassignments, half of the data groups are left for handovers.
+        // As with reassignments, half of the maximum number of data groups is reserved for handovers.
         if (!added.isEmpty() && view.room(view.placed) - added.size() < PlacementMachine.GROUPS_MAX / 2) {
             return Outcome.reject(
                     Rejection.Reason.INVALID_ASSIGNMENT,

@@ -9,7 +9,7 @@ import java.util.List;
  * @param hasLeader whether a reachable node leads it
  * @param term the term of its leader, -1 if none is known
  * @param members the ids of its voters, sorted
- * @param load what its partitions store and are written
+ * @param load the size and the write load of its partitions
  * @param damaged whether its only member reports a damaged log, so that a copy may have to wait for an operator
  */
 public record DataGroupState(boolean hasLeader, int term, List<Integer> members, DataGroupLoad load, boolean damaged) {

@@ -13,7 +13,8 @@ import java.util.Optional;
 public final class HandoverSteps {
 
     /**
-     * Each step takes snapshots of all partitions, so steps grow with the cluster, to this fraction of its partitions.
+     * The size of a step grows with the cluster, to its number of partitions divided by this value, because each step
+     * takes snapshots of all partitions.
      */
     private static final int STEPS = 100;
 
@@ -39,7 +40,10 @@ public final class HandoverSteps {
         return next;
     }
 
-    /** Chooses the next of these partitions that a data group still has; none if it has none of them. */
+    /**
+     * Chooses the partitions of the next step among the given ones that the source still has; empty if it has none of
+     * them.
+     */
     public static List<PartitionId> next(MetadataImage image, int from, List<PartitionId> partitions) {
         return partitions.stream()
                 .filter(id -> image.groupOf(id).equals(Optional.of(from)))

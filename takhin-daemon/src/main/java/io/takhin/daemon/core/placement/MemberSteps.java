@@ -32,7 +32,7 @@ public final class MemberSteps {
         var next = new ArrayList<>(members);
         if (!adding.isEmpty()) {
             adding.stream().filter(ready::test).findFirst().ifPresent(next::add);
-        } else if (!placement.isGivenUp() && placement.nodes().stream().allMatch(complete::test)) {
+        } else if (!placement.isAbandoned() && placement.nodes().stream().allMatch(complete::test)) {
             // The majority of the remaining members must not depend on one that has no replica yet, or does not answer.
             placement.removing(members).stream()
                     .min(Comparator.comparing((Integer node) -> complete.test(node))

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Decides which data groups the cluster can do without, which keeps their number bounded.
  *
  * <p>A data group without partitions is <em>retired</em>: its replicas are deleted, and its number is never used again.
- * Only those of the default replication factor are kept for future topics, up to {@link PlacementView#wanted}.
+ * Only data groups of the default replication factor are kept for future topics, up to {@link PlacementView#wanted}.
  *
  * <p>Two data groups on the same nodes are <em>merged</em> by handing over all partitions of the one with the lower
  * number, which is retired afterwards. Groups that clients have assigned to the same list of nodes are always merged.
@@ -49,7 +49,9 @@ record Merges(PlacementView view) {
                 .findFirst();
     }
 
-    /** Whether a data group has lost its majority. Replacing an empty one is simpler than recovering it. */
+    /**
+     * Whether a data group has lost its majority. If it has no partitions, replacing it is simpler than recovering it.
+     */
     private boolean isStranded(DataGroupPlacement group) {
         return !view.state(group).hasLeader()
                 && Stream.of(group.nodes(), view.state(group).members())
@@ -61,7 +63,7 @@ record Merges(PlacementView view) {
      * The next two data groups to merge. A pair that is already on the same nodes comes first, then the one that copies
      * the least.
      *
-     * @param busy the numbers of the data groups with partitions that clients want elsewhere
+     * @param busy the numbers of the data groups with partitions that clients have requested to move
      */
     Optional<Pair> next(Set<Integer> busy) {
         var groups = view.placed.stream()

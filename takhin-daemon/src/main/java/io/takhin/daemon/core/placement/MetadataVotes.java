@@ -28,7 +28,9 @@ public record MetadataVotes(List<Node> nodes, int leader) {
     public enum Presence {
         /** The node is reachable. */
         PRESENT,
-        /** The node has been unreachable for a few seconds. No vote changes until it is present or absent. */
+        /**
+         * The node has been unreachable for a few seconds. No votes are changed until it counts as present or absent.
+         */
         SILENT,
         /** The node has been unreachable for longer, or is unreachable while it is being emptied. */
         ABSENT,
@@ -48,7 +50,7 @@ public record MetadataVotes(List<Node> nodes, int leader) {
             return presence != Presence.ABSENT && presence != Presence.LEAVING;
         }
 
-        /** The order of the changes of votes. */
+        /** This node's rank in the order in which votes are changed, lowest first. */
         private int turn() {
             return !votes ? 1 : presence == Presence.ABSENT ? 0 : presence == Presence.LEAVING ? 2 : 3;
         }
@@ -74,8 +76,8 @@ public record MetadataVotes(List<Node> nodes, int leader) {
 
     /**
      * The next node that gets or loses its vote; empty if nothing is to be done now. Absent nodes lose their votes
-     * first, so that a standby that fails just when it gets one is not needed for the majority. Then votes are granted,
-     * and only then taken from reachable nodes. So a majority of the voters is reachable after each step.
+     * first, so that the majority does not depend on a standby that fails just as it gets a vote. Then votes are
+     * granted, and only then taken from reachable nodes. So a majority of the voters is reachable after each step.
      */
     public Optional<Node> next() {
         if (nodes.stream().anyMatch(node -> node.presence == Presence.SILENT)) {
@@ -87,7 +89,10 @@ public record MetadataVotes(List<Node> nodes, int leader) {
                 .min(Comparator.comparingInt(Node::turn));
     }
 
-    /** The nodes that the largest rack must do without to have fewer votes than the other racks together. */
+    /**
+     * The nodes of the largest rack that must not vote, so that this rack has fewer votes than the other racks
+     * together.
+     */
     private List<Node> surplus(List<Node> some) {
         var racks = byRack(some);
         if (racks.size() < RACKS_MIN) {

@@ -6,7 +6,7 @@ import io.takhin.common.error.TakhinException;
 /**
  * Something that keeps the cluster from doing what an operator has requested, in words for that operator.
  *
- * @param problem what is the case
+ * @param problem a description of the problem
  * @param nextStep what removes the problem
  */
 public record Obstacle(String problem, String nextStep) {

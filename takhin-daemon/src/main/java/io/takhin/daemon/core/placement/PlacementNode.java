@@ -39,7 +39,7 @@ public record PlacementNode(NodeAddress address, String rack, State state, long 
         }
     }
 
-    /** Its id. */
+    /** The node's id. */
     public int id() {
         return address.id();
     }

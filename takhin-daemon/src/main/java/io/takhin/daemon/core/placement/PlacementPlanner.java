@@ -116,15 +116,15 @@ public final class PlacementPlanner {
         return move.nodes().containsAll(move.before().nodes()) && move.sizeBytes() < Splits.PART_BYTES_MIN;
     }
 
-    /** The copies that run, and those that are admitted to run beside them. */
+    /** The copies in progress, and the further copies that this plan has admitted. */
     private final class Copies {
 
         private final Set<Integer> receivers = new HashSet<>();
         private int count;
 
         /**
-         * A move that is stuck, because a node or the leader is unreachable or its source is damaged, can't hold up the
-         * others.
+         * Counts the copies in progress. A move that is stuck, because a node or the leader is unreachable or its
+         * source is damaged, is not counted, so that it does not block other moves.
          */
         Copies() {
             for (var group : view.placed) {
@@ -154,8 +154,9 @@ public final class PlacementPlanner {
     }
 
     /**
-     * Returns which kinds of moves are allowed for a data group. None are while it is being split or has no leader: it
-     * could not carry out the move, and its placement must continue to name the nodes that have its records.
+     * Returns which kinds of moves are allowed for a data group. No move is allowed while the group is being split or
+     * has no leader: it could not carry out the move, and its placement must continue to name the nodes that have its
+     * records.
      */
     private Optional<Scope> scope(DataGroupPlacement group, boolean balances) {
         if (!view.state(group).hasLeader() || view.placement.isSplitting(group.group())) {
@@ -228,15 +229,15 @@ public final class PlacementPlanner {
     }
 
     /**
-     * Returns the next step of a handover: one with more partitions, or the command that marks it as complete. Empty if
-     * the data group is not the target of a handover, or a leader is missing.
+     * Returns the next command of a handover: a step with more partitions, or the command that marks the handover as
+     * complete. Empty if the data group is not the target of a handover, or a leader is missing.
      */
     private Optional<MetadataCommand> nextHandoverStep(DataGroupPlacement target) {
         if (target.source().isEmpty() || !view.state(target).hasLeader()) {
             return Optional.empty();
         }
         var source = target.source().flatMap(view.placement::group).orElseThrow();
-        if (source.isGivenUp()
+        if (source.isAbandoned()
                 ? waitsForOtherGroup(source)
                 : !view.state(source).hasLeader()) {
             return Optional.empty();
@@ -245,9 +246,9 @@ public final class PlacementPlanner {
             case DataGroupStage.Halving(var from) -> HandoverSteps.next(view.image, from, target.group(), false);
             case DataGroupStage.Replacing(var from) -> HandoverSteps.next(view.image, from, target.group(), true);
             case DataGroupStage.Taking(var from, var named) -> HandoverSteps.next(view.image, from, named);
-            case DataGroupStage.Serving _, DataGroupStage.GivenUp _, DataGroupStage.Retired _ -> List.of();
+            case DataGroupStage.Serving _, DataGroupStage.Abandoned _, DataGroupStage.Retired _ -> List.of();
         };
-        int sourceTerm = source.stage() instanceof DataGroupStage.GivenUp(var term)
+        int sourceTerm = source.stage() instanceof DataGroupStage.Abandoned(var term)
                 ? term
                 : view.state(source).term();
         int shift = HandoverStep.epochShift(sourceTerm, view.state(target).term());
@@ -255,10 +256,13 @@ public final class PlacementPlanner {
                 partitions.isEmpty()
                         ? new MetadataCommand.PlaceGroups(List.of(target.complete()))
                         : new MetadataCommand.StartHandoverStep(new HandoverStep(
-                                source.group(), target.group(), partitions, shift, source.isGivenUp())));
+                                source.group(), target.group(), partitions, shift, source.isAbandoned())));
     }
 
-    /** Whether the survivor of a lost data group has another one whose log is needed, but can't be applied yet. */
+    /**
+     * Whether the surviving node of a lost data group also hosts a data group whose log is needed but can't be applied
+     * yet.
+     */
     private boolean waitsForOtherGroup(DataGroupPlacement lost) {
         return view.placed.stream()
                 .anyMatch(other -> other.has(lost.nodes().getFirst()) && view.mayHaveUnknownPartitions(other));
@@ -269,7 +273,10 @@ public final class PlacementPlanner {
         return new DataGroupSelection(view, requests.groups()).anywhere(replicationFactor, partitions);
     }
 
-    /** The same for partitions that a client has assigned to nodes, see {@link DataGroupSelection#assigned}. */
+    /**
+     * Chooses the data groups for new partitions that a client has assigned to nodes, see
+     * {@link DataGroupSelection#assigned}.
+     */
     public Outcome<DataGroupChoice> groupsFor(ReplicaAssignment assignment) {
         return new DataGroupSelection(view, requests.groups()).assigned(assignment.nodes());
     }

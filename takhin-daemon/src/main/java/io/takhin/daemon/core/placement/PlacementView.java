@@ -81,7 +81,10 @@ final class PlacementView {
         return state(group).isSettled(group) && isReachable(group);
     }
 
-    /** Whether the known loads are those of the partitions that the data groups have now. After a handover they lag. */
+    /**
+     * Whether the measured loads match the partitions that the data groups have now. The measurements lag after a
+     * handover.
+     */
     boolean isMeasured() {
         return placed.stream()
                 .filter(group -> state(group).hasLeader())
@@ -114,19 +117,22 @@ final class PlacementView {
         return replicas == PlacementMachine.REPLICAS && nodes.size() <= replicas;
     }
 
-    /** How many data groups with a replication factor the cluster should have, apart from those for skewed ones. */
+    /**
+     * How many data groups with a replication factor the cluster should have, not counting groups that are added to
+     * split skewed groups.
+     */
     int wanted(int replicas) {
         return hasChosenCount(replicas)
                 ? placement.dataGroups()
                 : Math.max(nodes.size(), replicas == PlacementMachine.REPLICAS ? placement.dataGroups() : 0);
     }
 
-    /** How many data groups can be added to these. */
+    /** How many more data groups the cluster can have besides the given ones. */
     int room(List<DataGroupPlacement> groups) {
         return PlacementMachine.GROUPS_MAX - groups.size();
     }
 
-    /** The number of the data group that is added after these, which are those in use and planned ones. */
+    /** The number for the next data group, given the groups that are in use or planned. */
     int nextNumber(List<DataGroupPlacement> groups) {
         return Math.max(
                 image.dataGroups(),
@@ -142,7 +148,10 @@ final class PlacementView {
         return DataGroupPlacement.added(number, voters, replicas, stage);
     }
 
-    /** Returns new data groups without partitions, each on the nodes with the least load given those before it. */
+    /**
+     * Returns new data groups without partitions. Each is placed on the least loaded nodes, counting the groups placed
+     * before it.
+     */
     List<DataGroupPlacement> emptyGroups(List<DataGroupPlacement> groups, int replicas, int count) {
         var placer = new Placer(nodes.values(), groups, this::load);
         var added = new ArrayList<DataGroupPlacement>();

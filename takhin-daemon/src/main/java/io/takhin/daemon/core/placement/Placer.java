@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  * it were complete, so an instance makes one plan.
  *
  * <p>Replicas of a group are on different nodes with enough free space, and in different racks as far as there are
- * enough. Among the nodes that qualify the one with the least load is chosen, and of equal ones the one that makes a
- * set of nodes that another group already has: with few different sets, the loss of several nodes at once is less
- * likely to hit a majority of any group (Cidon et al., "Copysets", 2013).
+ * enough. The qualifying node with the least load is chosen. A tie goes to the node that completes a set of nodes that
+ * another group already uses: with few different sets, the loss of several nodes at once is less likely to hit a
+ * majority of any group (Cidon et al., "Copysets", 2013).
  */
 final class Placer {
 
@@ -35,8 +35,8 @@ final class Placer {
     private static final double GAIN_MIN = 0.1;
 
     /**
-     * A node's load is the bytes that it stores, those that were written to it lately, and this much for each replica,
-     * so that empty data groups, and with them leaders and future records, are distributed too.
+     * A node's load is the bytes that it stores, plus the bytes recently written to it, plus this many bytes for each
+     * replica. The last part distributes empty data groups too, and with them leaders and future records.
      */
     static final long GROUP_BYTES = 64 << 20;
 
@@ -238,8 +238,8 @@ final class Placer {
     }
 
     /**
-     * The node that a data group needs least: one that is away, else one that can't lead, else one in the rack of
-     * another, else the busiest.
+     * The node that a data group needs least. In order of preference: a node that is unreachable or leaving, a node
+     * that is starting or can't lead, a node that shares its rack with another replica, the node with the highest load.
      */
     private int spare(DataGroupPlacement group) {
         return Collections.max(
@@ -250,7 +250,7 @@ final class Placer {
                         .thenComparingLong(this::load));
     }
 
-    /** Moves one replica to a rack that the group has none in. */
+    /** Moves one replica to a rack in which the data group has no replica. */
     private Optional<PlacementMove> spreading(DataGroupPlacement group) {
         int racks = racks(group.nodes());
         var doubled = group.nodes().stream()
@@ -332,7 +332,7 @@ final class Placer {
         return weights.getOrDefault(node, 0L);
     }
 
-    /** A node without a rack is alone in one. */
+    /** The rack of a node. A node without a rack counts as a rack of its own. */
     private String rack(int id) {
         var node = nodes.get(id);
         return node == null || node.rack().isEmpty() ? "of node " + id : node.rack();

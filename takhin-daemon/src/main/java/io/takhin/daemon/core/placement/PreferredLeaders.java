@@ -29,11 +29,11 @@ public final class PreferredLeaders {
         this.drained = drained;
     }
 
-    /** The id of the leader by the number of each group, except for groups whose nodes are all drained. */
+    /** The id of the preferred leader by data group number. Groups whose nodes are all drained are omitted. */
     public static Map<Integer, Integer> of(Collection<DataGroupPlacement> groups, Collection<Integer> drained) {
         var leaders = new HashMap<Integer, Integer>();
-        // Each replication factor is balanced separately, because all partitions of a topic are in groups with the same
-        // one.
+        // Each replication factor is balanced separately, because all partitions of a topic are in data groups with the
+        // same replication factor.
         for (var equal : groups.stream()
                 .collect(Collectors.groupingBy(DataGroupPlacement::replicas))
                 .values()) {

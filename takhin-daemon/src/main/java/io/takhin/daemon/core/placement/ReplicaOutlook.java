@@ -13,21 +13,25 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * What can become of the replicas of a cluster with the nodes that are reachable now. Operator requests use it to say
- * what stands in their way, and what they cost. Pure.
+ * Tells operator requests about the data groups: how many more node failures the cluster tolerates, and which
+ * {@link Obstacle}s keep replicas from moving. An obstacle needs an operator; a move that only needs time is not an
+ * obstacle. To tell the two apart, this class consults the moves that the planner would make with the nodes that are
+ * reachable now. A node is <em>being emptied</em> if an operator has requested that its replicas move away. The
+ * <em>members</em> of a data group are the nodes that have a replica now, and its <em>placement</em> names the nodes
+ * that should have one. Pure.
  *
  * @param groups the data groups that are in use
  * @param hasPartitions whether the data group with a number has partitions
- * @param hasLeader whether it has a leader; no move is predicted for one that is electing it
- * @param nodes the voters and standbys
- * @param later returns the moves that the planner predicts, see {@link PlacementPlanner#laterMoves}
+ * @param hasLeader whether the data group with a number has a leader
+ * @param nodes the nodes that can have replicas: voters and standbys, but not learners
+ * @param predictedMoves computes the planner's future moves, see {@link PlacementPlanner#laterMoves}
  */
 public record ReplicaOutlook(
         List<ReplicaSet> groups,
         IntPredicate hasPartitions,
         IntPredicate hasLeader,
         List<PlacementNode> nodes,
-        Supplier<List<PlacementMove>> later) {
+        Supplier<List<PlacementMove>> predictedMoves) {
 
     /** With fewer racks, one of them has at least half of the replicas of each partition. */
     private static final int RACKS_MIN = 3;
@@ -38,99 +42,104 @@ public record ReplicaOutlook(
         nodes = List.copyOf(nodes);
     }
 
-    /** How many more nodes the weakest partition can lose; {@link Integer#MAX_VALUE} without partitions. */
+    /** The data groups that have partitions. */
+    public Stream<ReplicaSet> withPartitions() {
+        return groups.stream()
+                .filter(group -> hasPartitions.test(group.placement().group()));
+    }
+
+    /** How many more nodes the weakest partition can lose, at least 0; {@link Integer#MAX_VALUE} without partitions. */
     public int tolerance() {
-        return weakest(ReplicaSet::tolerance);
+        return lowestTolerance(ReplicaSet::tolerance);
     }
 
-    /** The same after the replicas have left the nodes that are being emptied, with {@code joining} more nodes. */
-    public int toleranceAfterEmptying(int joining) {
-        return weakest(group -> {
-            var rest = remaining(group);
-            int added = Math.clamp(group.placement().replicas() - rest.size(), 0, spares(group) + joining);
-            if (group.tolerance() < 0 || (added == 0 && group.members().stream().noneMatch(this::isEmptied))) {
-                return group.tolerance();
-            }
-            int reachable = (int) rest.stream().filter(this::isReachable).count();
-            return reachable + added - ((rest.size() + added) / 2 + 1);
-        });
+    /** The {@link #tolerance} once the nodes that are being emptied have no replicas, and new nodes have joined. */
+    public int toleranceAfterEmptying(int joiningNodes) {
+        return lowestTolerance(group -> toleranceAfterEmptying(group, joiningNodes));
     }
 
-    private int weakest(ToIntFunction<ReplicaSet> tolerance) {
-        return Math.max(0, used().mapToInt(tolerance).min().orElse(Integer.MAX_VALUE));
+    private int toleranceAfterEmptying(ReplicaSet group, int joiningNodes) {
+        var staying = stayingReplicas(group);
+        int added = Math.clamp(group.placement().replicas() - staying.size(), 0, freeNodes(group) + joiningNodes);
+        boolean changes = added > 0 || group.members().stream().anyMatch(this::isBeingEmptied);
+        // A data group without a majority can't change its members.
+        if (!changes || group.tolerance() < 0) {
+            return group.tolerance();
+        }
+        int reachable = (int) staying.stream().filter(this::isReachableAndStays).count() + added;
+        int quorum = (staying.size() + added) / 2 + 1;
+        return reachable - quorum;
+    }
+
+    private int lowestTolerance(ToIntFunction<ReplicaSet> tolerance) {
+        return Math.max(0, withPartitions().mapToInt(tolerance).min().orElse(Integer.MAX_VALUE));
     }
 
     /** The data groups with partitions that have a replica on a node and have lost their majority. */
-    public List<Obstacle> lostOn(int node) {
-        return used().filter(group -> group.members().contains(node))
+    public List<Obstacle> lostMajoritiesOn(int node) {
+        return withPartitions()
+                .filter(group -> group.members().contains(node))
                 .flatMap(group -> group.lostMajority().stream())
                 .toList();
     }
 
     /** Why replicas can't leave a node that is being emptied; empty if they only need time. */
-    public List<Obstacle> keepingOn(int node) {
-        var moves = later.get();
+    public List<Obstacle> obstaclesToEmptying(int node) {
+        var moves = predictedMoves.get();
         var hosted = groups.stream()
                 .filter(group ->
                         group.members().contains(node) || group.placement().has(node))
                 .toList();
-        return Stream.concat(lost(hosted, moves), merged(hosted, group -> keeping(group, node, moves)))
+        return Stream.concat(
+                        lostMajorities(hosted, moves),
+                        joinEqual(hosted, group -> obstacleToLeaving(group, node, moves)))
                 .toList();
     }
 
-    /** Data groups without partitions need no recovery if the planner is retiring them, which it does one at a time. */
-    private Stream<Obstacle> lost(List<ReplicaSet> some, List<PlacementMove> moves) {
-        boolean retires = moves.stream().anyMatch(move -> move.nodes().isEmpty());
-        return some.stream()
-                .filter(group ->
-                        !retires || hasPartitions.test(group.placement().group()))
-                .flatMap(group -> group.lostMajority().stream());
-    }
-
-    private Optional<Obstacle> keeping(ReplicaSet group, int node, List<PlacementMove> moves) {
-        var rest = remaining(group);
-        var down = rest.stream()
-                .filter(other -> is(other, State.UNREACHABLE, State.LOST)
-                        && !mayMove(group, moves, move -> !move.nodes().contains(other)))
-                .toList();
-        if (!down.isEmpty()) {
-            // A replica leaves only when all others have the records.
-            return Optional.of(new Obstacle(
-                    "can't leave node " + node + " while node " + down.getFirst() + " is unreachable",
-                    adviceFor(down.getFirst())));
+    private Optional<Obstacle> obstacleToLeaving(ReplicaSet group, int node, List<PlacementMove> moves) {
+        var staying = stayingReplicas(group);
+        // A replica leaves only when all staying replicas have caught up, so an unreachable one must be replaced first.
+        for (int other : staying) {
+            if (isDown(other) && !mayLeave(group, other, moves)) {
+                return Optional.of(waitsFor(other, node));
+            }
         }
-        if (!group.placement().has(node)
-                || mayMove(group, moves, move -> !move.nodes().contains(node))) {
+        // If the placement no longer has the node, the move is under way.
+        if (!group.placement().has(node) || mayLeave(group, node, moves)) {
             return Optional.empty();
         }
-        var awaited = nodes.stream()
-                .filter(other -> other.state() == State.UNREACHABLE && !rest.contains(other.id()))
-                .findFirst();
-        return Optional.of(awaited.map(other -> new Obstacle(
-                        "can't leave node " + node + " while node " + other.id() + " is unreachable",
-                        adviceFor(other.id())))
-                .orElse(new Obstacle(
-                        "can't leave node " + node + ", because no other node has room",
-                        "add a node with takhin add-voter, or free disk space")));
+        // The planner has found no destination. A node that may return soon would be one.
+        for (var other : nodes) {
+            if (other.state() == State.UNREACHABLE && !staying.contains(other.id())) {
+                return Optional.of(waitsFor(other.id(), node));
+            }
+        }
+        return Optional.of(new Obstacle(
+                "can't leave node " + node + ", because no other node has room",
+                "add a node with takhin add-voter, or free disk space"));
+    }
+
+    private Obstacle waitsFor(int unreachable, int leaving) {
+        return new Obstacle(
+                "can't leave node " + leaving + " while node " + unreachable + " is unreachable",
+                adviceFor(unreachable));
     }
 
     /** The data groups that will have fewer replicas than their replication factor after the nodes are emptied. */
-    public List<Obstacle> shrinking(int joining) {
-        return merged(used().toList(), group -> {
-                    long left = joining
-                            + nodes.stream()
-                                    .filter(node -> !isEmptied(node.id()))
-                                    .count();
+    public List<Obstacle> underReplicatedAfterEmptying(int joiningNodes) {
+        int left = stayingNodes() + joiningNodes;
+        return joinEqual(withPartitions().toList(), group -> {
                     int wanted = group.placement().replicas();
-                    return Optional.of(new Obstacle(
+                    return left >= wanted
+                            ? Optional.empty()
+                            : Optional.of(new Obstacle(
                                     "will have only " + left + " of " + wanted + " replicas",
-                                    "add a node with takhin add-voter"))
-                            .filter(_ -> left < wanted);
+                                    "add a node with takhin add-voter"));
                 })
                 .toList();
     }
 
-    /** The racks that have no nodes but these, if too few racks remain to survive the loss of one. */
+    /** The racks that have only leaving nodes, if too few racks remain to survive the loss of one. */
     public List<Obstacle> vacatedRacks(List<Integer> leaving) {
         var remaining = racks(node -> !leaving.contains(node));
         if (remaining.size() >= RACKS_MIN) {
@@ -144,38 +153,35 @@ public record ReplicaOutlook(
                 .toList();
     }
 
-    private List<String> racks(IntPredicate among) {
+    private List<String> racks(IntPredicate ofNodes) {
         return nodes.stream()
-                .filter(node -> among.test(node.id()) && !node.rack().isEmpty())
+                .filter(node -> ofNodes.test(node.id()) && !node.rack().isEmpty())
                 .map(PlacementNode::rack)
                 .distinct()
                 .toList();
     }
 
-    /** What keeps the replicas from being distributed when all predicted moves are done. */
-    public List<Obstacle> unbalanced() {
+    /** Why the cluster will still not be balanced after all predicted moves, the most serious reason first. */
+    public List<Obstacle> obstaclesToBalance() {
         if (groups.isEmpty()) {
             return List.of();
         }
-        var moves = later.get();
+        var moves = predictedMoves.get();
+        var ids = nodes.stream().map(PlacementNode::id).toList();
         return Stream.of(
-                        lost(groups, moves),
-                        nodes.stream()
-                                .filter(node -> is(node.id(), State.UNREACHABLE, State.LOST))
-                                .map(node ->
-                                        new Obstacle("node " + node.id() + " is unreachable", adviceFor(node.id()))),
-                        nodes.stream()
-                                .filter(node -> isEmptied(node.id()))
-                                .flatMap(node -> keepingOn(node.id()).stream()),
-                        merged(groups, group -> shortage(group, moves)))
+                        lostMajorities(groups, moves),
+                        ids.stream()
+                                .filter(this::isDown)
+                                .map(id -> new Obstacle("node " + id + " is unreachable", adviceFor(id))),
+                        ids.stream().filter(this::isBeingEmptied).flatMap(id -> obstaclesToEmptying(id).stream()),
+                        joinEqual(groups, group -> missingReplicas(group, moves)))
                 .flatMap(Function.identity())
                 .distinct()
                 .toList();
     }
 
-    private Optional<Obstacle> shortage(ReplicaSet group, List<PlacementMove> moves) {
-        int wanted = group.placement().replicasAmong((int)
-                nodes.stream().filter(node -> !isEmptied(node.id())).count());
+    private Optional<Obstacle> missingReplicas(ReplicaSet group, List<PlacementMove> moves) {
+        int wanted = group.placement().replicasAmong(stayingNodes());
         return group.placement().nodes().size() >= wanted
                         || mayMove(group, moves, move -> move.nodes().size() >= wanted)
                 ? Optional.empty()
@@ -184,28 +190,59 @@ public record ReplicaOutlook(
                         "add a node with takhin add-voter"));
     }
 
-    /** The data groups with a majority that lack a replica, and have none on a node that could get it. */
-    public List<ReplicaSet> waitingFor(int node) {
+    /**
+     * The data groups that have a majority, lack a replica, and have none on this node. Empty for a node that is being
+     * emptied.
+     */
+    public List<ReplicaSet> needingReplicaOn(int node) {
         return groups.stream()
                 .filter(group -> group.tolerance() >= 0
-                        && !isEmptied(node)
+                        && !isBeingEmptied(node)
                         && !group.members().contains(node))
                 .filter(group -> group.members().size() < group.placement().replicas())
                 .toList();
     }
 
-    /** The data groups that have partitions. */
-    public Stream<ReplicaSet> used() {
-        return groups.stream()
-                .filter(group -> hasPartitions.test(group.placement().group()));
+    /** The advice for an unreachable node that no Raft group waits for. */
+    public static String startOrRemove(int node) {
+        return "start it, or if it is lost, run takhin remove-server " + node;
     }
 
-    /** The problems of those of the data groups that have a majority. Equal ones are joined, after all their names. */
-    private static Stream<Obstacle> merged(List<ReplicaSet> some, Function<ReplicaSet, Optional<Obstacle>> problem) {
+    /**
+     * The advice for an unreachable node. If a data group has a majority but elects no leader, it may be waiting for
+     * entries that only this node has, so the removal of the node must not be advised.
+     */
+    private String adviceFor(int node) {
+        boolean awaited = withPartitions()
+                .anyMatch(group -> group.members().contains(node)
+                        && group.tolerance() >= 0
+                        && !hasLeader.test(group.placement().group()));
+        return awaited ? "start it, or if it is lost, see takhin health" : startOrRemove(node);
+    }
+
+    /**
+     * The data groups that need a recovery. A data group without partitions can be retired instead, by a move to no
+     * nodes. The planner predicts only one such move at a time, so one predicted retirement stands for all of them.
+     */
+    private Stream<Obstacle> lostMajorities(List<ReplicaSet> candidates, List<PlacementMove> moves) {
+        boolean retires = moves.stream().anyMatch(move -> move.nodes().isEmpty());
+        return candidates.stream()
+                .filter(group ->
+                        !retires || hasPartitions.test(group.placement().group()))
+                .flatMap(group -> group.lostMajority().stream());
+    }
+
+    /**
+     * Finds the obstacle of each data group that has a majority, and joins equal obstacles into one that begins with
+     * the names of their data groups, as in "data-0, data-1 can't leave node 3".
+     */
+    private static Stream<Obstacle> joinEqual(
+            List<ReplicaSet> candidates, Function<ReplicaSet, Optional<Obstacle>> obstacleOf) {
         var names = new LinkedHashMap<Obstacle, StringJoiner>();
-        for (var group : some) {
+        for (var group : candidates) {
             if (group.lostMajority().isEmpty()) {
-                problem.apply(group)
+                obstacleOf
+                        .apply(group)
                         .ifPresent(found -> names.computeIfAbsent(found, _ -> new StringJoiner(", "))
                                 .add(group.name()));
             }
@@ -216,50 +253,57 @@ public record ReplicaOutlook(
                         entry.getKey().nextStep()));
     }
 
-    private boolean mayMove(ReplicaSet group, List<PlacementMove> moves, Predicate<PlacementMove> how) {
-        return !hasLeader.test(group.placement().group())
+    private boolean mayLeave(ReplicaSet group, int node, List<PlacementMove> moves) {
+        return mayMove(group, moves, move -> !move.nodes().contains(node));
+    }
+
+    /**
+     * Whether a matching move of a data group is predicted. The planner predicts nothing for a data group that is
+     * electing its leader, so every move counts as possible then.
+     */
+    private boolean mayMove(ReplicaSet group, List<PlacementMove> moves, Predicate<PlacementMove> matches) {
+        int number = group.placement().group();
+        return !hasLeader.test(number)
                 || moves.stream()
-                        .filter(move ->
-                                move.before().group() == group.placement().group())
-                        .anyMatch(how);
+                        .filter(move -> move.before().group() == number)
+                        .anyMatch(matches);
     }
 
-    /** A majority that elects no leader may be waiting for entries that only the unreachable node has. */
-    private String adviceFor(int node) {
-        boolean awaited = used().anyMatch(group -> group.members().contains(node)
-                && group.tolerance() >= 0
-                && !hasLeader.test(group.placement().group()));
-        return awaited ? "start it, or if it is lost, see takhin health" : startOrRemove(node);
-    }
-
-    /** The advice for an unreachable node that no Raft group waits for. */
-    public static String startOrRemove(int node) {
-        return "start it, or if it is lost, run takhin remove-server " + node;
-    }
-
-    /** The nodes of a placement that keep their replica. */
-    private List<Integer> remaining(ReplicaSet group) {
+    /** The nodes in a data group's placement that are not being emptied. */
+    private List<Integer> stayingReplicas(ReplicaSet group) {
         return group.placement().nodes().stream()
-                .filter(node -> !isEmptied(node))
+                .filter(node -> !isBeingEmptied(node))
                 .toList();
     }
 
+    /** The number of nodes in the cluster that are not being emptied. */
+    private int stayingNodes() {
+        return (int) nodes.stream().filter(node -> !isBeingEmptied(node.id())).count();
+    }
+
     /** The number of nodes that could get another replica of a data group. */
-    private int spares(ReplicaSet group) {
+    private int freeNodes(ReplicaSet group) {
         return (int) nodes.stream()
-                .filter(node -> isReachable(node.id()) && !group.placement().has(node.id()))
+                .filter(node ->
+                        isReachableAndStays(node.id()) && !group.placement().has(node.id()))
                 .count();
     }
 
-    private boolean isReachable(int node) {
-        return is(node, State.USABLE, State.STARTING);
+    /** Whether a node is reachable and not being emptied. */
+    private boolean isReachableAndStays(int node) {
+        return hasState(node, State.USABLE, State.STARTING);
     }
 
-    private boolean isEmptied(int node) {
-        return is(node, State.EMPTIED, State.EMPTIED_UNREACHABLE);
+    /** Whether a node is unreachable and not being emptied. */
+    private boolean isDown(int node) {
+        return hasState(node, State.UNREACHABLE, State.LOST);
     }
 
-    private boolean is(int id, State... states) {
+    private boolean isBeingEmptied(int node) {
+        return hasState(node, State.EMPTIED, State.EMPTIED_UNREACHABLE);
+    }
+
+    private boolean hasState(int id, State... states) {
         return nodes.stream()
                 .anyMatch(node -> node.id() == id && List.of(states).contains(node.state()));
     }

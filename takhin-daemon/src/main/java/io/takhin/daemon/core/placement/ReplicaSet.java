@@ -9,8 +9,8 @@ import java.util.function.IntPredicate;
  * The nodes of a data group, and which of them are reachable.
  *
  * @param members the ids of the nodes that have a replica now
- * @param unreachable those of them that are unreachable
- * @param outsiders whether one of these is not a member of the cluster, as during a recovery
+ * @param unreachable the members that are unreachable
+ * @param outsiders whether an unreachable node is not a member of the cluster, as during a recovery
  */
 public record ReplicaSet(
         DataGroupPlacement placement, List<Integer> members, List<Integer> unreachable, boolean outsiders) {
@@ -22,8 +22,8 @@ public record ReplicaSet(
     }
 
     /**
-     * The replicas on these members, of which those that satisfy {@code alive} are reachable, and those that satisfy
-     * {@code belongs} are members of the cluster.
+     * Creates the replica set of these members. {@code alive} tests whether a node is reachable, and {@code belongs}
+     * whether it is a member of the cluster.
      */
     public static ReplicaSet of(
             DataGroupPlacement placement, List<Integer> members, IntPredicate alive, IntPredicate belongs) {

@@ -15,15 +15,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Plans the moves that clients have requested. Only whole data groups can move. So if the partitions of a group are
- * wanted in different places, those with one target are split off first; a group whose partitions all have the same
- * target gets it as its placement. {@link Merges} later joins the groups that have ended up alike.
+ * Plans the moves that clients have requested. Only whole data groups can move. So if the partitions of a group have
+ * different targets, the partitions that share a target are split off first. A group whose partitions all have the same
+ * target gets that target as its placement. {@link Merges} later joins the groups that have ended up alike.
  */
 final class Requests {
 
     private final PlacementView view;
 
-    /** The requested partitions of each data group by its number, by their target. */
+    /** The partitions with a requested move, by data group number and then by target. */
     private final Map<Integer, Map<ReplicaTarget, List<PartitionId>>> byGroup = new LinkedHashMap<>();
 
     Requests(PlacementView view) {
@@ -51,7 +51,9 @@ final class Requests {
                 .toList();
     }
 
-    /** The first placement of a data group that takes over the partitions of another one that have one target. */
+    /**
+     * The first placement of a new data group that splits off the partitions of an existing group that share a target.
+     */
     Optional<DataGroupPlacement> split() {
         return requested()
                 .filter(group -> view.state(group).isSettled(group) && view.room(view.placed) > 0)
@@ -99,7 +101,8 @@ final class Requests {
         if (target.nodes().isEmpty()) {
             return group.on(view.placer().resized(group, target.replicas())).with(target.replicas(), null);
         }
-        // A reassignment that replaces an unfinished one is cancelled to the nodes before both.
+        // If this reassignment replaces an unfinished one, cancelling it returns to the nodes that the group had before
+        // both.
         var running = group.reassignment();
         var before =
                 running == null || view.state(group).isSettled(group) ? group.ordered(group.nodes()) : running.before();

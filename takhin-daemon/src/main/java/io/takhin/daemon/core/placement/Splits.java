@@ -22,9 +22,10 @@ import java.util.stream.Stream;
  * many as voters, so that every node can lead one. While it has fewer, the largest one is split in half. If none has
  * two partitions, empty groups are added instead, but only for the default replication factor.
  *
- * <p>A data group is <em>skewed</em> if it stores, or is written, {@link #SKEW} times its fair share: the total of all
- * groups with its replication factor, divided by the number of voters. Its heavy partitions are then divided between it
- * and a new group. {@link Merges} never creates a group above the fair share, so the two don't undo each other.
+ * <p>A data group is <em>skewed</em> if its size or its write load is {@link #SKEW} times its fair share: the total of
+ * all groups with its replication factor, divided by the number of voters. Its heavy partitions are then divided
+ * between it and a new group. {@link Merges} never creates a group above the fair share, so the two don't undo each
+ * other.
  */
 record Splits(PlacementView view) {
 
@@ -33,7 +34,7 @@ record Splits(PlacementView view) {
     /** Less than this many bytes are not worth a data group of their own. */
     static final long PART_BYTES_MIN = 16 << 20;
 
-    /** The smaller part of a split of a skewed group has at least this fraction of it. */
+    /** When a skewed data group is split, the smaller part has at least this fraction of the group's load. */
     private static final double PART_MIN = 0.2;
 
     /**
@@ -51,7 +52,7 @@ record Splits(PlacementView view) {
 
     /** The split that is needed because there are fewer data groups than wanted. */
     Optional<Split> grown() {
-        return incomplete(view.placed, view::partitions)
+        return factorLackingGroups(view.placed, view::partitions)
                 .map(replicas -> grown(view.placed, replicas, view::partitions, view::load));
     }
 
@@ -67,7 +68,7 @@ record Splits(PlacementView view) {
         ToIntFunction<DataGroupPlacement> partitions = group -> counts.getOrDefault(group.group(), 0);
         for (var next = next();
                 next.isPresent();
-                next = incomplete(groups, partitions)
+                next = factorLackingGroups(groups, partitions)
                         .map(replicas -> grown(groups, replicas, partitions, n -> loads.getOrDefault(n, Load.NONE)))) {
             var child = next.get().added.getFirst();
             if (child.source().isPresent()) {
@@ -84,10 +85,10 @@ record Splits(PlacementView view) {
     }
 
     /**
-     * Returns a replication factor for which the cluster has fewer data groups than wanted, and can add one. None
-     * counts if too few nodes are reachable for it.
+     * Returns a replication factor for which the cluster has fewer data groups than wanted and can add a group. A
+     * replication factor is skipped if too few nodes are reachable for it.
      */
-    private Optional<Integer> incomplete(
+    private Optional<Integer> factorLackingGroups(
             List<DataGroupPlacement> groups, ToIntFunction<DataGroupPlacement> partitions) {
         return groups.stream()
                 .map(DataGroupPlacement::replicas)
@@ -148,8 +149,9 @@ record Splits(PlacementView view) {
     }
 
     /**
-     * What each data group with a replication factor would have if there were one for each voter, all equal. It is the
-     * total if their number is chosen, so that the load causes no split and prevents no merge.
+     * The load that each data group with a replication factor would have if there were one equally loaded group for
+     * each voter. If the operator alone chooses the number of groups, it is the total load, so that load causes no
+     * split and prevents no merge.
      */
     static long fairShare(PlacementView view, int replicas, Measure measure) {
         long total = view.withReplicas(replicas).stream()

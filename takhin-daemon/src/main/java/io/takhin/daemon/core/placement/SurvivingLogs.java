@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * nodes that were being added or removed when the others were lost. Pure.
  */
 public record SurvivingLogs(List<Log> logs) {
-    /** As in an election, Raft §5.4.1. */
+    /** Orders logs by how up to date they are, as in an election (Raft §5.4.1). */
     public static final Comparator<Log> UP_TO_DATE =
             Comparator.comparingLong(Log::term).thenComparingLong(Log::index).thenComparing(Log::complete);
 
@@ -18,9 +18,9 @@ public record SurvivingLogs(List<Log> logs) {
      * The end of one log.
      *
      * @param index the index of its last entry, negative if it has none
-     * @param voters the nodes of which it needs a majority; empty for a replica that has never been added
+     * @param voters the voters according to this log; empty for a replica that has never been added
      * @param complete whether the node has all records that it has applied
-     * @param blocked whether it can't help to elect a leader, because entries may be lost
+     * @param blocked whether the node can't help to elect a leader, because entries may be lost
      */
     public record Log(int node, long term, long index, List<Integer> voters, boolean complete, boolean blocked) {}
 
@@ -40,7 +40,7 @@ public record SurvivingLogs(List<Log> logs) {
     }
 
     /**
-     * The number of those voters that have a replica which is not blocked. A node that is reachable but has none can't
+     * The number of {@code voters()} that have a replica which is not blocked. A reachable node without a replica can't
      * vote.
      */
     public long present() {

@@ -64,8 +64,9 @@ public record AppendEntry(long nowMs, List<Item> items) {
     }
 
     /**
-     * Reads an entry after its first byte. The batches are copied, because the Raft log's cache must not change, except
-     * in a buffer that is not read-only: there large ones, and all if it is outside the heap, are slices.
+     * Reads an entry after its first byte. The batches of a read-only buffer are copied, because the Raft log's cache
+     * must not change. From a writable buffer, large batches are returned as slices, and all batches if the buffer is
+     * direct.
      *
      * @throws RuntimeException if {@link #toBytes} did not write it
      */

@@ -82,7 +82,7 @@ public record BatchHeader(
         return BatchFormat.hasValidCrcAt(batches, position);
     }
 
-    /** Whether it has an idempotent producer. */
+    /** Whether the batch is from an idempotent producer. */
     public boolean idempotent() {
         return producerId >= 0;
     }

@@ -36,10 +36,10 @@ public sealed interface DataCommand {
     record Trim(TopicId id, int partition, long beforeOffset) implements DataCommand {}
 
     /** Adds to the {@link LostOffsets} of a partition. Repeating it has no effect. */
-    record GiveUp(PartitionId partition, List<OffsetRange> ranges) implements DataCommand {
+    record DiscardOffsets(PartitionId partition, List<OffsetRange> ranges) implements DataCommand {
 
         /** Copies the list. */
-        public GiveUp {
+        public DiscardOffsets {
             ranges = List.copyOf(ranges);
         }
     }
@@ -82,11 +82,11 @@ public sealed interface DataCommand {
     record ForgetProducers(long idleBeforeMs) implements DataCommand {}
 
     /**
-     * Reduces each producer to the offsets of its newest batches. Retries of the others are still recognized.
+     * Reduces each producer to the offsets of its newest batches. Retries of older batches are still recognized.
      *
      * @param batchesMax how many batches remain, at least 1
-     * @param lastSeenMsMax replaces later times of a last append, in ms since the epoch. They come from a leader whose
-     *     clock was ahead, and would keep the memory full until that date
+     * @param lastSeenMsMax the upper limit for the time of a producer's last append, in ms since the epoch. Later times
+     *     come from a leader whose clock was ahead, and would keep the memory full until that date
      */
     record ShrinkProducers(int batchesMax, long lastSeenMsMax) implements DataCommand {}
 

@@ -54,7 +54,9 @@ public final class DataGroupImage {
         return new DataGroupImage(group, FeatureLevel.UNSET, HashTreePMap.empty(), HashTreePMap.empty(), 0);
     }
 
-    /** The one of a node's data groups that has the newest generation of a partition, and so its log. */
+    /**
+     * Among a node's data groups, the group that has the newest generation of a partition and therefore owns its log.
+     */
     public static Optional<DataGroupImage> newest(Collection<DataGroupImage> groups, PartitionId partition) {
         return groups.stream()
                 .filter(image -> image.has(partition))
@@ -145,7 +147,10 @@ public final class DataGroupImage {
                 || (metadataIndex >= placed.metadataIndex && !placed.topic.equals(topic.notBefore(placed.topic)));
     }
 
-    /** The next description of a topic as this group accepts it, see {@link TopicState#notBefore}. */
+    /**
+     * Adjusts a new description of a topic so that no generation is lower than this group already knows, see
+     * {@link TopicState#notBefore}.
+     */
     TopicState continued(TopicState topic) {
         var placed = topics.get(topic.id());
         return placed == null ? topic : topic.notBefore(placed.topic);

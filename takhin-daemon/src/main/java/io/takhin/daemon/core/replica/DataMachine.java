@@ -144,7 +144,10 @@ public final class DataMachine {
         return new Applied(next, effects, new Reply.Appends(partitions, outcomes), null);
     }
 
-    /** A delayed append can also arrive after the group has forgotten a partition that it has released. */
+    /**
+     * Whether this data group has released a partition. That includes a partition that the group has since forgotten,
+     * because a delayed append can still arrive then.
+     */
     private static boolean isHandedOver(DataGroupImage image, PartitionId id) {
         return image.has(id)
                 ? image.partition(id).released()
@@ -165,7 +168,7 @@ public final class DataMachine {
             return new Rejection(Reason.UNKNOWN_PARTITION, "partition " + partition + " is not open");
         }
 
-        // Writers have checked the metadata, so this happens only while a promotion takes effect.
+        // Writers have checked the metadata, so the origin and the topic disagree only while a promotion takes effect.
         boolean mirrored =
                 image.topic(partition.topicId()).orElseThrow().topic().mirror() != null;
         if (mirrored != (item.origin() == AppendOrigin.MIRROR)) {
@@ -213,7 +216,7 @@ public final class DataMachine {
                         List.of(),
                         CommandReply.value(level, index));
             case DataCommand.Trim trim -> trim(image, index, trim);
-            case DataCommand.GiveUp(var partition, var ranges) -> giveUp(image, index, partition, ranges);
+            case DataCommand.DiscardOffsets(var partition, var ranges) -> discard(image, index, partition, ranges);
             case DataCommand.Retain(var starts) -> retain(image, index, starts);
             case DataCommand.Release(var partitions) -> {
                 var next = Handovers.release(image, partitions);
@@ -272,13 +275,15 @@ public final class DataMachine {
                 CommandReply.value(after.startOffset(), index));
     }
 
-    private static Applied giveUp(DataGroupImage image, long index, PartitionId partition, List<OffsetRange> ranges) {
+    private static Applied discard(DataGroupImage image, long index, PartitionId partition, List<OffsetRange> ranges) {
         if (!image.has(partition) || image.partition(partition).released()) {
             return refused(image, index, Reason.NOT_READY, "partition " + partition + " is not in this data group now");
         }
         var after = image.partition(partition).losing(ranges);
         return done(
-                image.with(partition, after), List.of(new LogEffect.GiveUp(partition)), CommandReply.value(0, index));
+                image.with(partition, after),
+                List.of(new LogEffect.DiscardOffsets(partition)),
+                CommandReply.value(0, index));
     }
 
     private static Applied retain(DataGroupImage image, long index, List<DataCommand.Start> starts) {

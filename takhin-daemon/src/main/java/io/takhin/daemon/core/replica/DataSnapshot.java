@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the number of the data group
  * @param featureLevel the feature level that it needs
  * @param packed most partitions as the pages of {@link PartitionStates}, by the id of their topic.
- *     {@link Topic#partitions} then has the others, except for empty ones
+ *     {@link Topic#partitions} then has the remaining partitions that are not empty
  */
 public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<String, List<byte[]>> packed) {
 
@@ -34,7 +34,7 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
      * A topic.
      *
      * @param topic the topic as placed in this group
-     * @param metadataIndex the {@code MetadataIndex} that the group has it from
+     * @param metadataIndex the {@code MetadataIndex} of this description of the topic
      * @param partitions this group's partitions of it
      */
     public record Topic(TopicState topic, long metadataIndex, List<Partition> partitions) {}
@@ -108,7 +108,10 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
         return partitions(image, ids, id -> partition(image, id, false, null));
     }
 
-    /** The same for partitions that are released in a term. */
+    /**
+     * The given partitions of an image by topic, each with the generation and leader epoch at which it is released in
+     * this term.
+     */
     static List<Topic> released(DataGroupImage image, Collection<PartitionId> ids, int term) {
         return partitions(image, ids, id -> {
             var generation = image.generation(id);

@@ -14,7 +14,7 @@ final class Handovers {
     /** What an adoption changes. */
     record Adoption(DataGroupImage image, List<LogEffect> effects) {}
 
-    /** The image in which the partitions that it has are released. */
+    /** Returns the image with the given partitions released. Partitions that it does not have are ignored. */
     static DataGroupImage release(DataGroupImage image, List<PartitionId> partitions) {
         var next = image;
         for (var partition : partitions) {
@@ -25,7 +25,7 @@ final class Handovers {
         return next;
     }
 
-    /** Empty if the generation or the leader epoch of a partition would not rise. */
+    /** Decides an adoption; empty if the generation or the leader epoch of a partition would not rise. */
     static Optional<Adoption> adopt(DataGroupImage image, int term, DataCommand.Adopt adopt) {
         var next = image;
         var effects = new ArrayList<LogEffect>();
@@ -57,8 +57,8 @@ final class Handovers {
                     missing.stream()
                             .map(partition -> topic.partition(partition.partition()))
                             .toList()));
-            // It opens further partitions if the topic has just got more, or was dropped while their logs are still
-            // there.
+            // The new description also opens partitions that are not adopted, if the topic has just gained partitions,
+            // or was dropped while their logs are still there.
             if (next.partitionsOf(topic).filter(id -> !before.has(id)).count() > missing.size()) {
                 effects.add(new LogEffect.Place(topic));
             }

@@ -23,7 +23,7 @@ public sealed interface LogEffect {
     }
 
     /** Removes the records at the partition's {@link LostOffsets}. */
-    record GiveUp(PartitionId partition) implements LogEffect {}
+    record DiscardOffsets(PartitionId partition) implements LogEffect {}
 
     /** An effect on one partition's log. */
     sealed interface OnPartition extends LogEffect {
@@ -36,7 +36,7 @@ public sealed interface LogEffect {
      * Appends batches.
      *
      * @param batches from position to limit; offsets and leader epochs are not set yet
-     * @param leaderEpoch the term of the entry
+     * @param leaderEpoch the partition's leader epoch in the term of the entry
      * @param before the partition's state before
      * @param after the partition's state after
      */

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The offsets of a partition that an operator has given up. No replica serves records there, also none that was
- * unreachable then or that gets them from the Raft log later: otherwise what clients read would depend on the leader.
+ * The offsets of a partition whose records a recovery has discarded at an operator's request. No replica serves records
+ * at these offsets, not even a replica that was unreachable then or that gets the records from the Raft log later.
+ * Otherwise what clients read would depend on the leader.
  *
  * @param ranges in ascending order, and not adjacent
  */
@@ -22,7 +23,7 @@ public record LostOffsets(List<OffsetRange> ranges) {
         ranges = List.copyOf(ranges);
     }
 
-    /** The union with further offsets, as far as it is within those of the partition. */
+    /** The union of these offsets and {@code more}, limited to the partition's offset range. */
     public LostOffsets plus(List<OffsetRange> more, OffsetRange partition) {
         var union = new ArrayList<OffsetRange>();
         Stream.concat(ranges.stream(), more.stream())

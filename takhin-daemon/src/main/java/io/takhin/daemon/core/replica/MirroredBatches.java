@@ -37,8 +37,9 @@ public record MirroredBatches(long from, long startOffset, long sinceMs, boolean
     private static final int HEADER_BYTES = 8 + 8 + 8 + 1;
 
     /**
-     * The producer id that a batch of the source gets here; negative ones stand for none. Batches within and outside of
-     * transactions never share one: Kafka's rules allow a producer no other records while its transaction is open.
+     * The producer id that a batch of the source gets in this cluster; a negative id means no producer. Transactional
+     * and non-transactional batches never share an id, because Kafka allows a producer no other records while its
+     * transaction is open.
      */
     public static long producerId(long atSource, boolean transactional) {
         if (atSource < 0) {
@@ -50,7 +51,7 @@ public record MirroredBatches(long from, long startOffset, long sinceMs, boolean
 
     /**
      * The content of the append, with a copy of the batches that has this cluster's producer ids. A batch with a wrong
-     * checksum keeps it.
+     * checksum is copied unchanged.
      *
      * @throws IllegalArgumentException if a batch is incomplete
      */

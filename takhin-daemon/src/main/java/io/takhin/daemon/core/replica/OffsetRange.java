@@ -10,7 +10,7 @@ public record OffsetRange(long startOffset, long endOffset) {
     /** The offsets of a partition that has never had a record. */
     public static final OffsetRange EMPTY = new OffsetRange(0, 0);
 
-    /** Whether it has no offset. */
+    /** Whether the range contains no offset. */
     public boolean isEmpty() {
         return startOffset >= endOffset;
     }

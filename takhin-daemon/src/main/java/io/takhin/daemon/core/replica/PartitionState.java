@@ -43,7 +43,7 @@ public record PartitionState(
         return new PartitionState(startOffset, endOffset, newProducers, released, mirror, lost);
     }
 
-    /** A copy in which further offsets are given up. */
+    /** A copy with these ranges added to the lost offsets. */
     PartitionState losing(List<OffsetRange> ranges) {
         return new PartitionState(startOffset, endOffset, producers, released, mirror, lost.plus(ranges, offsets()));
     }

@@ -12,7 +12,7 @@ import org.pcollections.IntTreePMap;
  * The states of one topic's partitions in a data group, by partition number. Immutable. It keeps its packed form once
  * that has been computed, so a snapshot encodes only the topics that have changed since the previous one.
  *
- * <p>The packed form has the partitions that consist of nothing but offsets and a few producers, as resting ones do.
+ * <p>The packed form has the partitions that consist of nothing but offsets and a few producers, as idle partitions do.
  * All numbers are varints, as in {@link PackedState}:
  *
  * <pre>

@@ -26,7 +26,7 @@ public final class ProducerExpiry {
 
     private ProducerExpiry() {}
 
-    /** A producer that stands for this many bytes of similar ones. */
+    /** A sampled producer, which represents this many bytes of similar producers. */
     private record Sample(ProducerState state, long bytes) {}
 
     /** The command that makes a data group forget its expired producers; empty if it has none. */
@@ -36,7 +36,7 @@ public final class ProducerExpiry {
 
     /**
      * The command that frees about {@code bytes} when all of these data groups apply it, the longest idle producers
-     * first. It frees less if the others are too young.
+     * first. It frees less if the remaining producers have not been idle for long enough.
      *
      * @param bytesMin the result is empty if less can be freed
      */
@@ -57,7 +57,10 @@ public final class ProducerExpiry {
         return freed > bytesMin ? Optional.of(new ForgetProducers(idleBeforeMsMax)) : Optional.empty();
     }
 
-    /** The command that shrinks the producers of these data groups, if those that change have over {@code bytesMin}. */
+    /**
+     * The command that shrinks the producers of these data groups; empty unless the producers that it would change
+     * occupy more than {@code bytesMin}.
+     */
     public static Optional<ShrinkProducers> shrink(
             Collection<DataGroupImage> groups, int batchesMax, long bytesMin, long nowMs) {
         // The margin spares appends that are proposed after this moment, but before the command.
@@ -88,9 +91,10 @@ public final class ProducerExpiry {
         var seen = new long[1];
         for (var table : tables) {
             table.forEachPacked(packed -> {
-                // Not each n-th one: with n producers in every partition, that would always be the same producer.
+                // Samples by a hash of the position. Taking every n-th producer would always pick the same producer if
+                // every partition has n of them.
                 if (((++seen[0] * 0x9E3779B97F4A7C15L) >>> 24) % step == 0) {
-                    // Its id and its length take at least a byte each.
+                    // The producer's id and the length of its state take at least a byte each.
                     samples.add(new Sample(PackedState.read(packed), step * (packed.remaining() + 2)));
                 }
             });

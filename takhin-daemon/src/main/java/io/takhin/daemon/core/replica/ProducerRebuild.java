@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * Rebuilds producers from whole partition logs, when no snapshot has them. A log does not say when its batches were
- * appended, so all producers count as active now. Those of weeks would not fit the heap, and would delay new ones. So
- * the partitions with the most producers keep only those that wrote last. Thread-safe.
+ * appended, so all producers count as active now. The producers of several weeks would not fit the heap, and would
+ * delay new producers. So the partitions with the most producers keep only the producers that wrote last. Thread-safe.
  */
 public final class ProducerRebuild {
 

@@ -40,11 +40,14 @@ public record ProducerState(int epoch, List<Batch> batches, int earlier, long la
 
     /** The state of the newest transaction of a producer in a partition. */
     public enum Transaction {
-        /** Its marker is written, or the producer is not transactional. */
+        /** The transaction's marker is written, or the producer is not transactional. */
         NONE,
-        /** It has records, but no marker yet. */
+        /** The transaction has records, but no marker yet. */
         OPEN,
-        /** It was open when its data group was recovered, so its marker may be among the entries that were lost. */
+        /**
+         * The transaction was open when the data group was recovered, so its marker may be among the entries that were
+         * lost.
+         */
         IN_DOUBT
     }
 
@@ -66,13 +69,16 @@ public record ProducerState(int epoch, List<Batch> batches, int earlier, long la
         return new ProducerState(epoch, batches, earlier, timeMs, transaction);
     }
 
-    /** See {@link DataCommand.ShrinkProducers}. The time of an open transaction identifies it, and stays. */
+    /**
+     * Applies {@link DataCommand.ShrinkProducers}. The last-seen time is kept while a transaction is open, because it
+     * identifies the transaction.
+     */
     ProducerState shrunk(int batchesMax, long lastSeenMsMax) {
         var shorter = withNewest(batchesMax);
         return transaction == Transaction.NONE ? shorter.seenAt(Math.min(lastSeenMs, lastSeenMsMax)) : shorter;
     }
 
-    /** A copy with only the newest batches. Retries of the others are still recognized, but get no offset. */
+    /** A copy with only the newest batches. Retries of older batches are still recognized, but get no offset. */
     private ProducerState withNewest(int count) {
         if (batches.size() <= count) {
             return this;
@@ -93,16 +99,16 @@ public record ProducerState(int epoch, List<Batch> batches, int earlier, long la
 
     /** The decision about a batch. */
     public sealed interface Verdict {
-        /** It is appended; {@code state} is the producer's next state. */
+        /** The batch is appended; {@code state} is the producer's next state. */
         record Next(ProducerState state) implements Verdict {}
 
-        /** It is already in the log. */
+        /** The batch is already in the log. */
         record Duplicate(Batch batch) implements Verdict {}
 
-        /** It is already in the log, but its offset is no longer known. */
+        /** The batch is already in the log, but its offset is no longer known. */
         record Written() implements Verdict {}
 
-        /** It is refused. */
+        /** The batch is refused. */
         record Refused(Rejection rejection) implements Verdict {}
     }
 

@@ -63,12 +63,12 @@ public final class ProducerTable extends AbstractMap<Long, ProducerState> {
         return writer.finish();
     }
 
-    /** The pages for a snapshot. Equal tables have equal ones, whatever their history. */
+    /** The pages for a snapshot. Equal tables give equal pages, however they were built. */
     List<byte[]> toPages() {
         return List.copyOf(replaced(packed -> packed).pages.values());
     }
 
-    /** The size of all pages, in bytes. The heap has about an eighth more. */
+    /** The size of all pages, in bytes. The table takes about an eighth more on the heap. */
     public long packedBytes() {
         return packedBytes;
     }

@@ -26,13 +26,13 @@ public record Producers(ProducerTable byId) {
 
     /** The decision about the batches of one request: all of them are appended, or none. */
     public sealed interface Plan {
-        /** They are appended; {@code producers} is the next state. */
+        /** The batches are appended; {@code producers} is the next state. */
         record Append(Producers producers, long endOffsetExclusive) implements Plan {}
 
-        /** They are already in the log. */
+        /** The batches are already in the log. */
         record Duplicate(long baseOffset, long endOffsetExclusive) implements Plan {}
 
-        /** They are refused. */
+        /** The batches are refused. */
         record Refused(Rejection rejection) implements Plan {}
     }
 

@@ -13,8 +13,8 @@ public final class TopicUpdates {
     private TopicUpdates() {}
 
     /**
-     * Returns the commands that open or update the topics that a data group lacks, and drop those that it has beyond
-     * the metadata at an index. During a {@link DeletionPause} it keeps all its partitions.
+     * Returns the commands that open or update the topics that a data group lacks, and drop the group's topics that the
+     * metadata at an index does not have. During a {@link DeletionPause} the group keeps all its partitions.
      *
      * @param release a release that supports the metadata's feature level, null if unknown
      */
@@ -34,10 +34,12 @@ public final class TopicUpdates {
                             .isPresent()) {
                 continue;
             }
-            // A group that has released all partitions of a topic forgets them, too.
+            // A data group that has released all its partitions of a topic gets the update too, so that it forgets
+            // them.
             boolean concerned =
                     group.topic(topic.id()).isPresent() || topic.groups().contains(group.group());
-            // The next group must not lose the partitions that it has adopted.
+            // Topics in the current handover step are skipped: the target group must not lose the partitions that it
+            // has adopted.
             if (concerned && (step == null || !step.has(topic)) && group.accepts(topic, metadataIndex)) {
                 commands.add(new DataCommand.PlaceTopic(topic, metadataIndex));
             }

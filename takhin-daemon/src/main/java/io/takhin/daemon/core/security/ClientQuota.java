@@ -26,7 +26,7 @@ public record ClientQuota(
         @Nullable String address,
         SortedMap<String, Double> limits) implements Comparable<ClientQuota> {
 
-    /** The name for those without their own quota. */
+    /** The name that stands for all users, client ids or addresses without their own quota. */
     public static final String OTHERS = "";
 
     private static final Pattern ZEROS = Pattern.compile("(?:^|:)0(?::0)+(?::|$)");
@@ -78,7 +78,7 @@ public record ClientQuota(
         return OTHERS.equals(name) ? Quota.OTHERS : name;
     }
 
-    /** By whom they are for. */
+    /** Orders quotas by user, then client id, then address. */
     @Override
     public int compareTo(ClientQuota other) {
         return ORDER.compare(this, other);

@@ -52,7 +52,8 @@ public sealed interface SecurityChange {
     }
 
     /**
-     * Adds a token and removes expired ones. If its user then has too many, those that would expire first are revoked.
+     * Adds a token. Expired tokens are removed if the cluster has the maximum number of tokens. If the user then has
+     * too many, the tokens that would expire first are revoked.
      *
      * @param id a random id
      * @param token the token without its secret

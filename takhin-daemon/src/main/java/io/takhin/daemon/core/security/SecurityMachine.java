@@ -147,7 +147,8 @@ public final class SecurityMachine {
             return unknown(token.user());
         }
         var tokens = new TreeMap<>(state.tokens());
-        // Otherwise a node whose clock is ahead would delete valid ones.
+        // Expired tokens are removed only at the limit. Otherwise a node whose clock is ahead would delete valid
+        // tokens.
         if (tokens.size() >= TOKENS_MAX) {
             tokens.values().removeIf(old -> old.expiresAtMs() <= token.createdAtMs());
         }
@@ -173,7 +174,7 @@ public final class SecurityMachine {
         }
     }
 
-    /** Ends those tokens of a user that would expire first. */
+    /** Revokes the {@code count} tokens of a user that would expire first. */
     private static void end(Map<String, AccessToken> tokens, String user, int count) {
         var first = tokens.entrySet().stream()
                 .filter(token -> token.getValue().user().equals(user))

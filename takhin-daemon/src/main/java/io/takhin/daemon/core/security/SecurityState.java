@@ -147,7 +147,7 @@ public record SecurityState(
                 authorization, secret, users, superusers, acls, tokens, ca, nodeTls, joinTokens, newQuotas);
     }
 
-    /** Only counts, because the components contain secrets. */
+    /** Shows only counts, because the components contain secrets. */
     @Override
     public String toString() {
         return "authorization " + authorization + ", " + users.size() + " users, " + acls.size() + " ACLs";

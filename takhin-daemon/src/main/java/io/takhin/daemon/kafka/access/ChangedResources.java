@@ -74,11 +74,11 @@ final class ChangedResources {
         }
     }
 
-    /** The resources of each API that changes some. */
+    /** For each API that changes resources, the function that extracts them from a request and its response. */
     static final Map<ApiKeys, BiFunction<AbstractRequest, AbstractResponse, Stream<Item>>> APIS =
             new EnumMap<>(ApiKeys.class);
 
-    /** The APIs that tools reset offsets with, and that some consumers use all the time. */
+    /** The offset commit APIs. Tools use them to reset offsets, but some consumers also call them continuously. */
     private static final Set<ApiKeys> COMMITS = Set.of(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT);
 
     static {
@@ -185,7 +185,7 @@ final class ChangedResources {
                         committed(request.data().groupId(), request.data().generationIdOrMemberEpoch(), response));
     }
 
-    /** Without a generation of the consumer group, the client is not its member. */
+    /** Audits only commits without a generation of the consumer group, because those do not come from a member. */
     private static Stream<Item> committed(String group, int generation, AbstractResponse response) {
         return generation < 0
                 ? response.errorCounts().keySet().stream().map(error -> new Item(group, error))

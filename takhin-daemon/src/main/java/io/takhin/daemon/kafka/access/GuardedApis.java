@@ -35,7 +35,7 @@ public record GuardedApis(AccessControl access, AuditTrail audit, Supplier<Metad
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /** Wraps the handlers with their permission checks. A request of an API without one fails. */
+    /** Wraps the handlers with their permission checks. A request fails if its API has no permission check. */
     public List<ApiHandler<?>> guard(List<ApiHandler<?>> handlers) {
         return handlers.stream().<ApiHandler<?>>map(this::guarded).toList();
     }

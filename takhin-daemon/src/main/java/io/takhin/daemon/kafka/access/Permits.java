@@ -31,7 +31,10 @@ record Permits(AccessControl access, Caller caller, MetadataImage metadata) {
         return access.allows(caller, operation, ResourceType.TOPIC, name);
     }
 
-    /** As above, for a topic given by id or name. An unknown id is allowed; the handler reports it. */
+    /**
+     * Whether the sender may perform an operation on a topic given by id or name. An unknown id is allowed; the handler
+     * reports it.
+     */
     boolean topic(Operation operation, Uuid id, @Nullable String name) {
         if (Uuid.ZERO_UUID.equals(id)) {
             return name == null || topic(operation, name);

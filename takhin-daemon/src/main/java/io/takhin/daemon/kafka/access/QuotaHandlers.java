@@ -55,7 +55,10 @@ record QuotaHandlers(Metadata backend) {
         return new ClientQuotaEntity(entity);
     }
 
-    /** An IPv6 address has many spellings, and a client looks for the one that it has sent. */
+    /**
+     * Returns the quota's address as the request spells it. An IPv6 address has many spellings, and a client looks for
+     * the spelling that it has sent.
+     */
     private static @Nullable String addressAsRequested(ClientQuota quota, DescribeClientQuotasRequestData request) {
         for (var component : request.components()) {
             var text = component.match();
@@ -129,7 +132,8 @@ record QuotaHandlers(Metadata backend) {
             }
         }
         if (!set.isEmpty() && entity.values().stream().anyMatch(Quota.OTHERS::equals)) {
-            // Commands would show and export it as the default, and an apply would then limit everybody.
+            // Commands would show and export a quota named * as the default quota, and applying that export would limit
+            // all clients.
             throw new InvalidRequestException("* can't be a name; for a default quota, use the default entity");
         }
         return new AlterQuota(
@@ -140,7 +144,10 @@ record QuotaHandlers(Metadata backend) {
                 remove);
     }
 
-    /** Kafka names the default of a type null. */
+    /**
+     * Returns the entity's name of one type; null if the entity lacks the type. In Kafka's protocol, a null name means
+     * the default.
+     */
     private static @Nullable String name(Map<String, String> entity, String type) {
         if (!entity.containsKey(type)) {
             return null;

@@ -86,7 +86,7 @@ final class TransactionGuards {
         return allowed ? handler.get() : Guard.refuse(request, CLUSTER_AUTHORIZATION_FAILED);
     }
 
-    /** All or none: the producer needs all partitions of its transaction. */
+    /** Authorizes all partitions or none, because the producer needs all partitions of its transaction. */
     private static CompletableFuture<Reply> addPartitions(
             Permits permits, AddPartitionsToTxnRequest request, Supplier<CompletableFuture<Reply>> handler) {
         if (request.version() >= INTER_BROKER_SINCE_VERSION) {

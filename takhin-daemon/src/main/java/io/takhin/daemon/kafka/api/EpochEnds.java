@@ -10,8 +10,9 @@ public final class EpochEnds {
     private EpochEnds() {}
 
     /**
-     * Lowers a reader's position from a leader epoch to where a later recovery has continued the log, since the offsets
-     * from there on belong to other records now. Fails with Kafka's exceptions if that can't be read.
+     * Caps a position that a reader reached in {@code leaderEpoch} at the offset where a later recovery resumed the
+     * log, because the offsets from there on were reassigned to other records. Fails with Kafka's exceptions if that
+     * offset can't be read.
      */
     public static CompletableFuture<Long> surviving(Partitions backend, PartitionId id, int leaderEpoch, long offset) {
         return backend.metadata()

@@ -23,7 +23,10 @@ public final class Leadership {
         return check(backend, partition, knownEpoch, true);
     }
 
-    /** The same, but without {@code leaderOnly} the client may also read from followers (KIP-392). */
+    /**
+     * The error code for a request to a partition: NONE if this node may serve it and the client's leader epoch is
+     * current. Unless {@code leaderOnly} is set, followers may serve it too (KIP-392).
+     */
     public static Errors check(Partitions backend, PartitionId partition, int knownEpoch, boolean leaderOnly) {
         return switch (backend.leader(partition)) {
             case Outcome.Done<PartitionLeader>(var leader) -> {

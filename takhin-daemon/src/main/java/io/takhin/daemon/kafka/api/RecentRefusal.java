@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecentRefusal<T> {
 
-    /** Longer than the interval of the client probe, and shorter than a failure has to last to be reported. */
-    private static final Duration SHORT = Duration.ofSeconds(12);
+    /**
+     * How long a refusal is kept: longer than the interval of the client probe, but shorter than the time that a
+     * failure must last to be reported.
+     */
+    private static final Duration RETENTION = Duration.ofSeconds(12);
 
     private record Last<T>(T refusal, long nanos) {}
 
@@ -27,7 +30,7 @@ public final class RecentRefusal<T> {
     /** The last refusal, if it was recent. */
     public Optional<T> get(long nowNanos) {
         return Optional.ofNullable(last)
-                .filter(kept -> nowNanos - kept.nanos < SHORT.toNanos())
+                .filter(kept -> nowNanos - kept.nanos < RETENTION.toNanos())
                 .map(Last::refusal);
     }
 }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.RequestContext;
 public record SimpleHandler<T extends AbstractRequest>(
         ApiKeys key, BiFunction<RequestContext, T, CompletableFuture<Reply>> function) implements ApiHandler<T> {
 
-    /** For a function that always has a response. */
+    /** Creates a handler from a function that always returns a response. */
     public static <T extends AbstractRequest> SimpleHandler<T> responding(
             ApiKeys key, BiFunction<RequestContext, T, CompletableFuture<? extends AbstractResponse>> function) {
         return new SimpleHandler<>(

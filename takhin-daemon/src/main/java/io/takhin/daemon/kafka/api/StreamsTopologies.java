@@ -5,19 +5,22 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 
-/** The topics in the topology of a Streams application (KIP-1071). Requests and responses have a class each for it. */
+/**
+ * Lists the topics in the topology of a Streams application (KIP-1071). Kafka has separate topology classes for
+ * requests and responses, so each method has two overloads.
+ */
 public final class StreamsTopologies {
 
     private StreamsTopologies() {}
 
-    /** The topics that a subtopology reads. It has one task for each partition number of these. */
+    /** The topics that a subtopology reads. The subtopology has one task for each partition number of these topics. */
     public static Stream<String> sources(StreamsGroupHeartbeatRequestData.Subtopology part) {
         return Stream.concat(
                 part.sourceTopics().stream(),
                 part.repartitionSourceTopics().stream().map(StreamsGroupHeartbeatRequestData.TopicInfo::name));
     }
 
-    /** The topics that a subtopology reads. It has one task for each partition number of these. */
+    /** The topics that a subtopology reads. The subtopology has one task for each partition number of these topics. */
     public static Stream<String> sources(StreamsGroupDescribeResponseData.Subtopology part) {
         return Stream.concat(
                 part.sourceTopics().stream(),

@@ -38,7 +38,7 @@ public record AutoCreation(Metadata backend, boolean enabled, Predicate<RequestC
      */
     CompletableFuture<Errors> create(RequestContext context, String name) {
         if (!enabled) {
-            // Clients only time out, and Kafka would have created the topic by default.
+            // Log the reason: the client only sees a timeout, and Kafka would have created the topic by default.
             var address = context.clientAddress().getHostAddress();
             if (!Topic.isInternal(name) && logged.isDue(address)) {
                 LOG.atInfo()

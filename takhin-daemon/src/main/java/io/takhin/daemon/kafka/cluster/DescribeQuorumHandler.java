@@ -32,8 +32,8 @@ import org.apache.kafka.common.requests.RequestContext;
 
 /**
  * DescribeQuorum: the metadata leader, the voters and their progress. Offsets in the response are indexes of the
- * metadata group's log. For other nodes the leader knows the commit index. Nodes other than the leader forward the
- * request to it.
+ * metadata group's log. For other nodes, the leader reports their commit index. Nodes other than the leader forward the
+ * request to the leader.
  *
  * @param nodes forwards requests to the leader
  */

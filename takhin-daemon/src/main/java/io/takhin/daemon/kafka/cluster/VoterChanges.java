@@ -46,7 +46,7 @@ public final class VoterChanges implements AutoCloseable {
             new ArrayBlockingQueue<>(QUEUED_MAX),
             Thread.ofPlatform().daemon().name("takhin-kafka-voters").factory());
 
-    /** Creates it. */
+    /** Creates the handlers. */
     public VoterChanges(Backend backend) {
         this.backend = backend;
         thread.allowCoreThreadTimeOut(true);

@@ -97,7 +97,7 @@ public record AlterConfigsHandlers(ConfigResources resources) {
                         new IncrementalAlterConfigsResponseData().setResponses(all))));
     }
 
-    /** Changes a resource. {@code change} gets its newest configs. */
+    /** Changes the configs of a resource. {@code change} is called with the resource's latest configs. */
     private CompletableFuture<ApiError> alter(
             RequestContext context,
             byte type,

@@ -33,7 +33,7 @@ public final class BrokerConfigs implements ResourceConfigs {
     private final Map<String, String> own;
 
     /**
-     * Creates it.
+     * Creates the broker configs of this node.
      *
      * @param own the node's own configs
      */

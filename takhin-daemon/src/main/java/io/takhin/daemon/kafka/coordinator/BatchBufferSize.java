@@ -8,16 +8,16 @@ import io.takhin.daemon.memory.MemoryBudget;
  */
 public final class BatchBufferSize {
 
-    /** The size with which Kafka allocates a buffer. One that has grown is not kept. */
+    /** The initial size of Kafka's buffer. A buffer that has grown beyond this size is not kept. */
     private static final int INITIAL_BYTES = 512 << 10;
 
-    /** The buffers do not fit if the pools leave less. */
+    /** Buffers are kept only if the memory pools leave at least this much of the heap. */
     private static final long UNSHARED_BYTES_MIN = 120 << 20;
 
     private BatchBufferSize() {}
 
-    /** The maximum in bytes. With a small heap it is 0, and each batch gets a new buffer. */
-    public static int keptMax() {
+    /** The maximum size of a kept buffer, in bytes. With a small heap it is 0, and each batch gets a new buffer. */
+    public static int cachedBytesMax() {
         return MemoryBudget.unsharedBytes() < UNSHARED_BYTES_MIN ? 0 : INITIAL_BYTES;
     }
 }

@@ -32,6 +32,6 @@ public final class CoordinatorRuntimes {
                         .daemon()
                         .name(threads + "background")
                         .factory()))
-                .withCachedBufferMaxBytesSupplier(BatchBufferSize::keptMax);
+                .withCachedBufferMaxBytesSupplier(BatchBufferSize::cachedBytesMax);
     }
 }

@@ -37,7 +37,7 @@ public final class CoordinatorTopic {
 
     private static final long REFUSAL_KEPT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Names that are tried for each partition of the topic, to find one that belongs to it. */
+    /** The number of candidate names that {@code probeNames} tries per partition of the topic. */
     private static final int NAMES_PER_PARTITION = 100;
 
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
@@ -108,7 +108,8 @@ public final class CoordinatorTopic {
     }
 
     /**
-     * A name in each of some partitions, with which a request finds out whether its shard answers.
+     * Returns a name that maps to each of the given partitions. A request for such a name checks whether the
+     * partition's shard answers.
      *
      * @param keyOf the key by which the coordinator chooses the partition for a name
      */
@@ -142,7 +143,7 @@ public final class CoordinatorTopic {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else {
-                result.complete(logged(acceptExisting(outcome)));
+                result.complete(recordRefusal(acceptExisting(outcome)));
             }
         });
         return result;
@@ -159,10 +160,10 @@ public final class CoordinatorTopic {
     }
 
     /**
-     * Remembers a refusal and logs it once a minute, since clients retry without showing it. An election is not worth a
-     * warning.
+     * Remembers why the topic could not be created and logs the reason once a minute, because clients retry without
+     * showing it. Ignores NOT_READY, because an election is not worth a warning.
      */
-    private Outcome<TopicState> logged(Outcome<TopicState> outcome) {
+    private Outcome<TopicState> recordRefusal(Outcome<TopicState> outcome) {
         long now = System.nanoTime();
         if (outcome instanceof Outcome.Rejected<TopicState>(var rejection)
                 && rejection.reason() != Rejection.Reason.NOT_READY) {

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class LeadershipWatcher implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipWatcher.class);
-    /** A shard that can't be loaded would otherwise keep the node busy. */
+    /** The delay before a reload. Without it, a shard that can't be loaded would keep the node busy. */
     private static final Duration RELOAD_DELAY = Duration.ofMillis(100);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
@@ -112,7 +112,7 @@ public final class LeadershipWatcher implements AutoCloseable {
     }
 
     private void check() {
-        // Before the state is read, so that no later change is missed.
+        // Clear the flag before reading the state, so that no later change is missed.
         scheduled.set(false);
         try {
             var state = topic.state();

@@ -62,7 +62,7 @@ public final class MissedDeletions<S extends CoordinatorShard<CoordinatorRecord>
     /** The last load of each shard, until its deletions are done. */
     private final Map<TopicPartition, Load> pending = new ConcurrentHashMap<>();
 
-    /** Wraps the loader of a runtime, which is needed only after a load. */
+    /** Wraps the loader of a runtime. {@code runtime} is called only after a load. */
     public MissedDeletions(
             CoordinatorLoader<CoordinatorRecord> loader,
             ClusterState backend,
@@ -95,7 +95,7 @@ public final class MissedDeletions<S extends CoordinatorShard<CoordinatorRecord>
     private void deleteAfter(Duration delay, TopicPartition name, Load load) {
         var later = CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS);
         var _ = CompletableFuture.supplyAsync(runtime, later)
-                // In the shard, which is active then, so that Kafka's coordinator handles each later deletion.
+                // Check inside the shard: the shard is then active, so Kafka's coordinator handles any later deletion.
                 .thenCompose(active -> active.scheduleReadOperation(
                         "find-deleted-topics", name, (_, _) -> load.missingIn(backend.metadata())))
                 .thenCompose(missing ->

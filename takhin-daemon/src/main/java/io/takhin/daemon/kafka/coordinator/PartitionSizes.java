@@ -118,7 +118,10 @@ final class PartitionSizes {
         return (int) Math.ceilDiv(withKey(size), UNIT_BYTES);
     }
 
-    /** Whether a record's key is complete up to the owner's name. Others are not part of the state either. */
+    /**
+     * Whether a record's key is long enough to contain the owner's name. Records with shorter keys are not part of the
+     * state, so they are not counted.
+     */
     private static boolean hasOwner(Record record) {
         int rest = record.keySize() - Short.BYTES - Short.BYTES;
         if (rest < 0) {

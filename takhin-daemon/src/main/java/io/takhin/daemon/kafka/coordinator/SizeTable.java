@@ -9,7 +9,7 @@ final class SizeTable {
     private static final int SLOTS_MIN = 16;
 
     private long[] keys = new long[SLOTS_MIN];
-    /** 0 in free slots. */
+    /** The value in each slot; 0 marks a free slot. */
     private int[] values = new int[SLOTS_MIN];
 
     private int count;
@@ -27,7 +27,7 @@ final class SizeTable {
             count++;
         } else if (before > 0 && value == 0) {
             count--;
-            close(slot);
+            freeSlot(slot);
             return before;
         }
         keys[slot] = key;
@@ -55,8 +55,8 @@ final class SizeTable {
         return (slot + 1) & (keys.length - 1);
     }
 
-    /** Frees a slot and moves entries that would not be found any more. */
-    private void close(int freed) {
+    /** Frees a slot, and moves back the following entries that a lookup would otherwise miss. */
+    private void freeSlot(int freed) {
         int hole = freed;
         for (int slot = next(hole); values[slot] != 0; slot = next(slot)) {
             int distance = (slot - home(keys[slot])) & (keys.length - 1);

@@ -12,8 +12,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
 /**
- * The records that a coordinator could not read when it loaded a partition, by key. Their owners have the state from
- * before these records. A newer record of the same key repairs that. Thread-safe.
+ * The records that a coordinator could not read when it loaded a partition, by key. The consumer group or transactional
+ * id of such a record keeps its earlier state, until a newer record with the same key replaces the skipped record.
+ * Thread-safe.
  */
 public final class SkippedRecords {
 
@@ -23,7 +24,7 @@ public final class SkippedRecords {
     private final Map<TopicPartition, Map<ByteBuffer, Long>> offsets =
             new TreeMap<>((a, b) -> Integer.compare(a.partition(), b.partition()));
 
-    /** Whether there are any; read without the lock, before each append. */
+    /** Whether there are any skipped records. Read without the lock, before each append. */
     private volatile boolean any;
 
     /**

@@ -43,7 +43,7 @@ final class StateLog {
     private final Duration timeout;
     private final WriteFailures failures;
     private final Runnable onBroken;
-    /** By expected offset. */
+    /** The appends in flight, by expected base offset. */
     private final Map<Long, CompletableFuture<Outcome<Appended>>> inFlight = new ConcurrentHashMap<>();
 
     private long endOffset;
@@ -189,7 +189,8 @@ final class StateLog {
             if (offset > highWatermark) {
                 highWatermark = offset;
                 if (listener != null && !broken) {
-                    // Only queues an event in the runtime. Under the lock, so that offsets never decrease.
+                    // The listener only queues an event in the runtime. It is called under the lock, so that offsets
+                    // never decrease.
                     listener.onHighWatermarkUpdated(name, offset);
                 }
             }

@@ -213,12 +213,12 @@ public final class StateLogs implements PartitionWriter {
 
             @Override
             public void requireOpen(TopicPartition name, Writer writer) {
-                // admit always fails.
+                // Never reached, because admit() always fails.
             }
 
             @Override
             public void ended(TopicPartition name, Writer writer) {
-                // admit always fails.
+                // Nothing to do, because admit() always fails.
             }
         };
 

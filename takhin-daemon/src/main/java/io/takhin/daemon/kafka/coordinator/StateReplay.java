@@ -40,7 +40,7 @@ final class StateReplay<U> {
         return records;
     }
 
-    /** Their size in the log, in bytes. */
+    /** The size of the replayed records in the log, in bytes. */
     long bytes() {
         return bytes;
     }
@@ -79,13 +79,13 @@ final class StateReplay<U> {
             skip(record, "Skipped a coordinator record of an unknown type", e);
         } catch (RuntimeException e) {
             if (!hasKey(record)) {
-                // It belongs to no state.
+                // Without a valid key, the record belongs to no owner's state.
                 skip(record, "Skipped a coordinator record with an invalid key", e);
             } else if (record.hasValue()) {
                 skipped.add(name, record);
                 skip(record, "Skipped an unreadable coordinator record; its owner keeps the earlier state", e);
             } else {
-                // There is nothing to delete.
+                // The record is an unreadable tombstone, so there is nothing to delete.
                 skipped.replaced(name, record.key());
             }
         }

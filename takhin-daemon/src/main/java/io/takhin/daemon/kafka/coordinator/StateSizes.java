@@ -124,11 +124,12 @@ public final class StateSizes {
     }
 
     private boolean tryReserve(Growth growth) {
-        // The limit is 0 while no partition is loaded. So a refusal counts only if the owner's was loaded throughout.
+        // The limit is 0 while no partition is loaded. So refuse only if the owner's partition was loaded throughout
+        // the check.
         var sizes = partitionOf(growth.owner);
         boolean ownerFits = limit.allowsOwner(growth.bytes, () -> bytes(growth.owner));
         if (!ownerFits || !limit.allows(growth.bytes, true)) {
-            // The partition is not loaded here, so the coordinator will refuse the request anyway.
+            // If the partition is not loaded on this node, pass the request on: the coordinator refuses it anyway.
             boolean allowed = sizes.isEmpty()
                     || (sizes.get().hasOwner(growth.owner)
                             ? (ownerFits && limit.allows(growth.bytes, false)) || growth.isUpdate.getAsBoolean()
@@ -155,10 +156,10 @@ public final class StateSizes {
     }
 
     /**
-     * Reserves memory for state that the coordinator has without a record, or with one that it writes later.
+     * Reserves memory for state that the coordinator holds without a record, or whose record it writes later.
      *
      * @param name the part of the owner's state; replaces an earlier reservation for the same part
-     * @param time when the coordinator has removed the state or written its record
+     * @param time how long to reserve the memory: until the coordinator has removed the state or written its record
      */
     public void reserve(String owner, String name, long bytes, Duration time) {
         reservations.reserve(owner, name, bytes, time);

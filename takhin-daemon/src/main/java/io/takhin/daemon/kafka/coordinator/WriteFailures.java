@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 public final class WriteFailures {
 
-    /** The length of a series of failures from which it is reported. */
+    /** How long a series of failures must last to be reported. */
     private static final long SERIES_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** A series ends when no write has been attempted for this long. */

@@ -38,7 +38,10 @@ public final class FetchHandler implements ApiHandler<FetchRequest>, AutoCloseab
 
     private static final long WAIT_MS_MAX = TimeUnit.MINUTES.toMillis(5);
 
-    /** Larger requests hold memory that others may need, so they wait only for as long as clients do by default. */
+    /**
+     * Fetches of more partitions hold memory that other requests may need, so their wait is capped at the clients'
+     * default.
+     */
     private static final int LONG_WAIT_PARTITIONS_MAX = 1000;
 
     private static final long SHORT_WAIT_MS_MAX = 500;
@@ -107,21 +110,21 @@ public final class FetchHandler implements ApiHandler<FetchRequest>, AutoCloseab
             return Futures.mapCancellable(
                     poll, fetched -> responses.of(context, FetchMetadata.INVALID_SESSION_ID, fetched));
         }
-        session.get().polls(poll);
+        session.get().registerPoll(poll);
         return Futures.mapCancellable(
                 poll,
                 fetched -> responses.of(
                         context, metadata.sessionId(), session.get().selectChanged(fetched)));
     }
 
-    /** Opens a session after its first read; returns the invalid id if there are too many. */
+    /** Opens a session after its first read. Returns the invalid session id if the limit on sessions is reached. */
     private int open(boolean usesIds, List<RequestedPartition> requested, List<FetchedPartition> fetched) {
         var opened = sessions.open(usesIds, requested);
         opened.ifPresent(session -> session.selectChanged(fetched));
         return opened.map(FetchSession::id).orElse(FetchMetadata.INVALID_SESSION_ID);
     }
 
-    /** Starts to read partitions. In a session they are more than those in the request. */
+    /** Starts to read partitions. With a fetch session, they include partitions that the request does not name. */
     private CompletableFuture<List<FetchedPartition>> poll(
             FetchRequest request, ReplicaChoice replicas, List<RequestedPartition> partitions) {
         return new FetchSource(backend, records, replicas, partitions, limits(request, partitions.size()))

@@ -68,7 +68,7 @@ final class FetchSession {
     }
 
     /** Registers a poll and ends the previous one, because the memory of a session accounts for only one. */
-    synchronized void polls(CompletableFuture<List<FetchedPartition>> next) {
+    synchronized void registerPoll(CompletableFuture<List<FetchedPartition>> next) {
         endPoll();
         poll = next;
         if (ended) {
@@ -85,7 +85,7 @@ final class FetchSession {
 
     private void endPoll() {
         if (poll != null) {
-            // On another thread, because that also builds the response.
+            // Complete the poll on another thread, because its completion also builds the response.
             poll.completeAsync(List::of);
         }
     }

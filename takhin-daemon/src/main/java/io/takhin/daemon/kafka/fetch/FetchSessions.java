@@ -39,7 +39,7 @@ final class FetchSessions {
         return Optional.of(entry.session());
     }
 
-    /** Ends a session and its poll, which would need memory that is not counted any more. */
+    /** Ends a session and its poll, because the poll's memory is not counted once the session is removed. */
     synchronized void end(int id) {
         var entry = sessions.remove(id);
         if (entry != null) {

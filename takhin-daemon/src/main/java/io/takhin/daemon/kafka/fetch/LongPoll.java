@@ -38,7 +38,7 @@ public final class LongPoll<T> {
         /** Reads once. If this is the {@code last} read, the time is up, and its result is the answer. */
         CompletableFuture<T> read(boolean last);
 
-        /** Whether a result is answered before the time is up. */
+        /** Whether a result is sufficient to answer before the time is up. */
         boolean isComplete(T result);
 
         /** Calls {@code wake}, on any thread, whenever another read may have a different result. */
@@ -69,7 +69,7 @@ public final class LongPoll<T> {
                     answer.completeExceptionally(failure);
                 }
             } catch (RuntimeException e) {
-                // For instance from the executor during shutdown.
+                // For instance, the executor rejects tasks during shutdown.
                 answer.completeExceptionally(e);
             }
         });

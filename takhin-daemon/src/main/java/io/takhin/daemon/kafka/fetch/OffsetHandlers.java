@@ -75,7 +75,10 @@ public record OffsetHandlers(Partitions backend) {
                 .orElseGet(() -> answer(number, Errors.NONE));
     }
 
-    /** The epoch of the record at the offset; for the latest offset, where there is none yet, that of the leader. */
+    /**
+     * The leader epoch of the record at the offset. The latest offset has no record yet, so it gets the current
+     * leader's epoch.
+     */
     private int epoch(
             ListOffsetsRequest request,
             PartitionId partition,

@@ -13,13 +13,13 @@ import org.apache.kafka.common.protocol.Errors;
 /** Selects the replica that a consumer reads from: the leader, or a follower in the consumer's rack (KIP-392). */
 record ReplicaChoice(Partitions backend, boolean leaderOnly, int self, List<Integer> sameRack) {
 
-    /** For clients that know only leaders. */
+    /** Creates the choice for clients that can read only from leaders. */
     static ReplicaChoice leader(Partitions backend) {
         return new ReplicaChoice(backend, true, -1, List.of());
     }
 
     /**
-     * For clients that may read from followers.
+     * Creates the choice for clients that may read from followers.
      *
      * @param rack the client's rack, empty for none
      * @param reachable the nodes that the client can connect to

@@ -112,7 +112,10 @@ final class ConsumerGroupAdminReplies {
                         .toList());
     }
 
-    /** Not ready if the state or the end of any partition could not be read. */
+    /**
+     * Converts the offsets of a share group. NOT_READY if the state or the end offset of any partition could not be
+     * read.
+     */
     static Outcome<List<ShareOffset>> shareOffsets(String name, DescribeShareGroupOffsetsResponse response) {
         var group = response.data().groups().getFirst();
         var offsets = new ArrayList<ShareOffset>();
@@ -235,7 +238,9 @@ final class ConsumerGroupAdminReplies {
                         .toList());
     }
 
-    /** An active task reads the partition with its number of each source topic of its subtopology. */
+    /**
+     * Converts a member of a Streams group. Active task N reads partition N of each source topic of its subtopology.
+     */
     private static Member member(StreamsGroupDescribeResponseData.Member member, Map<String, List<String>> sources) {
         var partitions = new ArrayList<NamedPartition>();
         for (var tasks : member.assignment().activeTasks()) {

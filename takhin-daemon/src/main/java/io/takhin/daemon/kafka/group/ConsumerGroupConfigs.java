@@ -113,7 +113,8 @@ final class ConsumerGroupConfigs implements ResourceConfigs {
         }
         next.putAll(change.set());
         change.remove().forEach(next::remove);
-        // Otherwise the mistake would show only when records are given up without their dead letters.
+        // Validate the dead-letter topic here. Otherwise a mistake would show only when records are archived without
+        // their dead letters.
         var deadLetters =
                 change.set().getOrDefault(DeadLetterRequesters.TOPIC, "").trim();
         var prefix = settings.shareGroupDlqTopicPrefix().orElse("");

@@ -142,7 +142,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
         watcher.close();
         images.close();
         if (!images.isStarted()) {
-            // Kafka's service has its threads from its creation, but stops them only if it was started.
+            // Kafka's service starts its threads when it is created, but stops them only if startup() was called.
             service.startup(() -> 1);
         }
         service.shutdown();
@@ -191,7 +191,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
 
         private long resignations;
 
-        /** Those that it counts precede every later request to the service. */
+        /** The number of resignations so far. Each counted resignation reaches the service before any later request. */
         synchronized long resignations() {
             return resignations;
         }

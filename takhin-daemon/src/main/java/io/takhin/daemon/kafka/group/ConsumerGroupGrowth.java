@@ -46,10 +46,10 @@ import org.apache.kafka.coordinator.group.streams.StreamsGroupHeartbeatResult;
  */
 record ConsumerGroupGrowth(ClusterState backend, StateSizes sizes) {
 
-    /** A member with its timers and an entry in {@link StateSizes#reserve}. */
+    /** Estimated memory for a member with its timers and an entry in {@link StateSizes#reserve}. */
     private static final int MEMBER_BYTES = 1500;
 
-    /** A partition assigned by the coordinator. */
+    /** Estimated memory for a partition that the coordinator assigns. */
     private static final int ASSIGNED_PARTITION_BYTES = 160;
 
     /** After this time the coordinator has assigned partitions to a new member, and their records are counted. */

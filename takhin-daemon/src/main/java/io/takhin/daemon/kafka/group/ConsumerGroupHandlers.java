@@ -43,12 +43,12 @@ import org.apache.kafka.coordinator.group.GroupCoordinator;
 /** The handlers of consumer group APIs. */
 public final class ConsumerGroupHandlers {
 
-    /** Members that wait for others may use this part of the memory for requests. */
+    /** Pending JoinGroup requests may use the memory for requests divided by this number. */
     private static final int PENDING_JOINS_SHARE = 4;
 
     /**
-     * The assignments of a group's leader are stored at once. Those of another member would hold memory until the
-     * leader sends its own.
+     * Timeout for a SyncGroup request with assignments. The assignments of the group's leader are stored at once, but
+     * assignments from another member would hold memory until the leader sends its own.
      */
     private static final int ASSIGNMENT_TIMEOUT_S = 15;
 

@@ -13,8 +13,8 @@ final class ConsumerGroupMemory implements RecordMemory {
     private static final int OTHER_BYTES = 500;
 
     /**
-     * An assigned partition takes 4 bytes in a record, but on the heap a boxed number in a set and another in a map of
-     * epochs.
+     * The heap size of an assignment relative to its record. An assigned partition takes 4 bytes in a record, but on
+     * the heap it takes a boxed number in a set and another in a map of epochs.
      */
     private static final int ASSIGNMENT_FACTOR = 20;
 

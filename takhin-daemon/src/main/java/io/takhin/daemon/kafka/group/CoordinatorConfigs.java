@@ -90,7 +90,10 @@ final class CoordinatorConfigs {
         all.put(GroupCoordinatorConfig.STREAMS_GROUP_MAX_SIZE_CONFIG, groups.maxSize());
     }
 
-    /** Share groups have the timeouts of consumer groups. Their own configs may use the widest bounds of Kafka. */
+    /**
+     * Share groups use the timeouts of consumer groups. The configs of an individual share group may use the widest
+     * bounds that Kafka allows.
+     */
     private static void putShare(Map<String, Object> all, ConsumerGroupsConfig groups) {
         putTimeouts(all, "group.share.");
         all.put(GroupCoordinatorConfig.SHARE_GROUP_MAX_SIZE_CONFIG, Math.min(groups.maxSize(), SHARE_MEMBERS_MAX));

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * own permissions, so a user could otherwise get records that it may not read. The group can subscribe to further
  * topics later, so the check is made for each write.
  *
- * <p>The requester of each of the two configs is stored beside it, under a name that clients can neither see nor set.
- * None is stored for a user who may alter the cluster, and so its ACLs.
+ * <p>The requester of each of the two configs is stored beside that config, under a name that clients can neither see
+ * nor set. No requester is stored for a user who may alter the cluster, because that user can also change the ACLs.
  */
 public record DeadLetterRequesters(AccessControl access) {
 
@@ -34,7 +34,10 @@ public record DeadLetterRequesters(AccessControl access) {
     /** The stored form of a caller. */
     public record Requester(String principal, String address, List<String> groups) {}
 
-    /** A client's change, with the requesters. */
+    /**
+     * Returns a client's config change, extended to store or remove the requester of each dead-letter config that it
+     * changes.
+     */
     ConfigChange recorded(Caller caller, ConfigChange change) {
         var set = new HashMap<>(change.set());
         var remove = new ArrayList<>(change.remove());
@@ -53,21 +56,22 @@ public record DeadLetterRequesters(AccessControl access) {
         return new ConfigChange(set, remove);
     }
 
-    /** Whether a name is that of a requester. */
+    /** Whether a config name is one under which a requester is stored. */
     static boolean isRequester(String name) {
         return name.startsWith(PREFIX);
     }
 
     /**
-     * A requester among the stored configs of a share group who may not read a topic now; empty if its records may be
-     * copied.
+     * Returns the principal of a requester in a share group's stored configs who currently may not read the topic;
+     * empty if the topic's records may be copied.
      */
     public Optional<String> unauthorized(Map<String, String> configs, String topic) {
         return CONFIGS.stream()
                 .flatMap(name -> Stream.ofNullable(configs.get(PREFIX + name)))
                 .map(json -> RecordJson.read(
                         json.getBytes(StandardCharsets.UTF_8), Requester.class, RecordJson.Unknown.IGNORE))
-                // It may have left its groups at the identity provider since, so those can only deny.
+                // The requester may have left its groups at the identity provider since, so check both with and without
+                // them: the stored groups can only deny access.
                 .flatMap(stored -> Stream.of(Set.copyOf(stored.groups), Set.<String>of())
                         .map(groups ->
                                 new Caller(stored.principal, InetAddress.ofLiteral(stored.address), false, groups)))

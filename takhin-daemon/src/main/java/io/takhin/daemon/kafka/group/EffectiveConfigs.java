@@ -53,10 +53,10 @@ public final class EffectiveConfigs extends GroupConfigManager {
         var all = CoordinatorConfigs.of(settings);
         var coordinator =
                 new GroupCoordinatorConfig(new AbstractConfig(GroupCoordinatorConfig.CONFIG_DEF, all, false)) {
-                    // The config does not accept less than 512 KiB.
+                    // Overridden because Kafka's config does not accept less than 512 KiB.
                     @Override
                     public int cachedBufferMaxBytes() {
-                        return BatchBufferSize.keptMax();
+                        return BatchBufferSize.cachedBytesMax();
                     }
 
                     @Override

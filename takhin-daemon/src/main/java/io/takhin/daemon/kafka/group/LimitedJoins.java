@@ -21,7 +21,7 @@ final class LimitedJoins
     @Limit(of = "Metadata of a member of a consumer group", value = "refused with INVALID_REQUEST")
     static final int METADATA_BYTES_MAX = 1 << 20;
 
-    /** Clients have one for each assignor. */
+    /** The maximum number of protocols of a member. Clients send one protocol for each assignor. */
     @Limit(of = "Protocols of a member of a consumer group", value = "refused with INVALID_REQUEST")
     static final int PROTOCOLS_MAX = 100;
 
@@ -65,7 +65,8 @@ final class LimitedJoins
         var answer = coordinator.apply(context, request);
         pendingBytes.addAndGet(added);
         var _ = answer.whenComplete((_, _) -> pendingBytes.addAndGet(-added));
-        // A copy, which is cancelled when the client disconnects: the coordinator still has the member then.
+        // Return a copy, because the future is cancelled when the client disconnects, while the coordinator still holds
+        // the member.
         return answer.copy();
     }
 

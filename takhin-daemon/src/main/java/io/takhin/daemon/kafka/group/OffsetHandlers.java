@@ -192,8 +192,8 @@ record OffsetHandlers(
 
     /**
      * Gives the requested topics both their names and ids, and adds an error to {@code unknown} for each unknown id.
-     * With the id, the coordinator ignores the commits of another topic that had the same name: they remain if a
-     * recovery has lost it, or if it was deleted while no coordinator had loaded the group.
+     * With the id, the coordinator ignores the commits of another topic that had the same name: such commits remain if
+     * a recovery has lost that topic, or if the topic was deleted while no coordinator had loaded the group.
      */
     private List<OffsetFetchRequestTopics> resolved(
             List<OffsetFetchRequestTopics> topics, boolean byId, List<OffsetFetchResponseTopics> unknown) {
@@ -228,7 +228,8 @@ record OffsetHandlers(
     }
 
     /**
-     * The coordinator compares the ids only of requested topics, so all offsets of a group are fetched again that way.
+     * Fetches all offsets of a consumer group again, naming each existing topic with its id. The coordinator compares
+     * topic ids only for explicitly requested topics.
      */
     private CompletableFuture<OffsetFetchResponseGroup> ofPresentTopics(
             RequestContext context,

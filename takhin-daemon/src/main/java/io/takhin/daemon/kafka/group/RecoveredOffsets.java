@@ -12,12 +12,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Keeps consumer groups from skipping the records that are written after a recovery has shortened a log: an offset that
- * was committed before it is fetched as at most the one at which the log was continued. Nothing is rewritten, so this
- * also holds for groups with members, and for a recovery that was interrupted.
+ * Keeps consumer groups from skipping the records that are written after a recovery has shortened a log. When an offset
+ * that was committed before the recovery is fetched, it is capped at the offset where the recovery resumed the log.
+ * Nothing is rewritten, so this also holds for groups with members, and for a recovery that was interrupted.
  *
- * <p>The leader epoch of a commit tells whether it is from before. Many clients send none, so {@code -1 - epoch} of the
- * partition's last recovery is stored for them, which is Kafka's -1 if there was none.
+ * <p>The leader epoch of a commit shows whether the commit precedes a recovery. Many clients send no epoch, so
+ * {@code -1 - epoch} of the partition's last recovery is stored for them, which is Kafka's -1 if there was no recovery.
  */
 record RecoveredOffsets(Partitions backend) {
 
@@ -36,7 +36,10 @@ record RecoveredOffsets(Partitions backend) {
                         .orElse(Math.max(-1, committedEpoch));
     }
 
-    /** An epoch with the same recoveries after it as a commit. */
+    /**
+     * Decodes the stored epoch of a commit. The result precedes exactly those recoveries that happened after the
+     * commit.
+     */
     static int epochOf(int stored) {
         return stored < 0 ? -1 - stored : stored;
     }
@@ -66,7 +69,7 @@ record RecoveredOffsets(Partitions backend) {
 
     private CompletableFuture<Void> correct(PartitionId id, OffsetFetchResponsePartitions committed) {
         int stored = committed.committedLeaderEpoch();
-        // A client may send the epoch back with later offsets.
+        // Hide an epoch that is encoded or precedes a recovery, because a client may send it back with later offsets.
         boolean hidden = stored < 0
                 || backend.metadata().generation(id).recoveryAfter(stored).isPresent();
         return EpochEnds.surviving(backend, id, epochOf(stored), committed.committedOffset())

@@ -24,8 +24,9 @@ import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 
 /**
- * Finds the committed offsets in one topic at a restore point. Everything is passed to {@link #survey} first, which
- * finds the aborted commits, and then the batches of {@code __consumer_offsets} to {@link #add}. Used by one thread.
+ * Finds the committed offsets in one topic at a restore point. Callers first pass all batches to {@link #survey}, which
+ * finds the aborted commits, and then pass the batches of {@code __consumer_offsets} to {@link #add}. Used by one
+ * thread.
  */
 public final class RestoredPositions {
 
@@ -111,7 +112,10 @@ public final class RestoredPositions {
         }
     }
 
-    /** A commit can outlast its topic, and another one may have that name now. */
+    /**
+     * Whether a commit belongs to this topic. A commit can outlast its topic, and another topic may have taken the
+     * name.
+     */
     private boolean isForTopic(OffsetCommitValue commit) {
         return commit.topicId().equals(Uuid.ZERO_UUID)
                 || TopicIds.id(commit.topicId()).toString().equals(topic.id());

@@ -49,7 +49,10 @@ record ShardListing(GroupCoordinator coordinator, CoordinatorTopic topic, LongSu
                 : list(context, request, expected.get().stream().boxed().collect(Collectors.toSet()));
     }
 
-    /** The shards answer first, and none is unloaded until the list is complete. */
+    /**
+     * Probes the shards to check that they are loaded, then lists their consumer groups. Returns a retriable error if
+     * any shard is unloaded before the list is complete.
+     */
     private CompletableFuture<ListGroupsResponseData> list(
             RequestContext context, ListGroupsRequestData request, Set<Integer> partitions) {
         long before = resignations.getAsLong();

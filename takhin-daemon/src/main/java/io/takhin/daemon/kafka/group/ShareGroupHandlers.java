@@ -96,8 +96,8 @@ public final class ShareGroupHandlers {
     }
 
     /**
-     * Partitions are assigned only after their state is initialized, which the first heartbeat starts. A member that
-     * has got none is asked to come back as soon as the next assignment is possible.
+     * Partitions are assigned only after their state is initialized, which the first heartbeat starts. A member without
+     * partitions is told to send its next heartbeat as soon as the next assignment is possible.
      */
     private ShareGroupHeartbeatResponseData withEarlyHeartbeat(ShareGroupHeartbeatResponseData answer) {
         boolean isAssigned = answer.assignment() != null

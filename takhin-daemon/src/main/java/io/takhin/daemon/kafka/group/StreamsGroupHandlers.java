@@ -41,7 +41,10 @@ import org.apache.kafka.coordinator.group.streams.StreamsGroupHeartbeatResult;
  */
 public final class StreamsGroupHandlers {
 
-    /** Shorter than the default heartbeat interval. A creation that takes longer continues without the heartbeat. */
+    /**
+     * Timeout for creating internal topics; shorter than the default heartbeat interval. After it, the heartbeat is
+     * answered and the creation continues.
+     */
     private static final int CREATION_TIMEOUT_MS = 3000;
 
     private static final int REPORTED_FAILURES_MAX = 3;

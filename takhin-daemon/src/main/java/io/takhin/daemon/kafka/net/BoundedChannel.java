@@ -6,8 +6,8 @@ import java.nio.channels.FileChannel;
 import org.apache.kafka.common.network.TransferableChannel;
 
 /**
- * Writes a limited number of bytes to a channel. A network thread serves many connections, and would encrypt a large
- * response without a pause for a client that reads as fast. Used for one write by one thread.
+ * Writes a limited number of bytes to a channel. A network thread serves many connections, and without a limit it would
+ * encrypt a whole large response at once if the client reads fast enough. Used for one write by one thread.
  */
 final class BoundedChannel implements TransferableChannel {
 

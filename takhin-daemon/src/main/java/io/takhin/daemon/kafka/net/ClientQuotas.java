@@ -57,7 +57,10 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
     /** Starts without quotas. */
     public ClientQuotas() {}
 
-    /** Applies the quotas of the newest metadata. Reads it under the lock, so that an older image never replaces it. */
+    /**
+     * Applies the quotas of the latest metadata. Reads the metadata under the lock, so that an older image never
+     * replaces a newer one.
+     */
     public synchronized void update(Supplier<MetadataImage> newest) {
         var image = newest.get();
         metadata = image;
@@ -253,7 +256,10 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
             return of(new Session(principal, caller.address()), CLIENT_ID);
         }
 
-        /** No quota names an id of more than the longest name, so it is shortened: the sensors keep several copies. */
+        /**
+         * Shortens a client id that exceeds the maximum name length. No quota can name such an id, and the sensors keep
+         * several copies of it.
+         */
         private static Client of(Session session, String id) {
             int max = SecurityState.NAME_CHARS_MAX;
             return new Client(session, id.length() <= max ? id : id.substring(0, max) + "-" + id.hashCode());
@@ -269,7 +275,10 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
         }
     }
 
-    /** The clients of a quota, as Kafka's quota managers name them. */
+    /**
+     * Sets a quota's limit in a manager, or removes it if null. Converts the quota's user and client id to Kafka's
+     * entities.
+     */
     static void update(ClientQuotaManager manager, ClientQuota quota, @Nullable Double limit) {
         manager.updateQuota(
                 entity(quota.user(), ClientQuotaManager.DEFAULT_USER_ENTITY, ClientQuotas::user),

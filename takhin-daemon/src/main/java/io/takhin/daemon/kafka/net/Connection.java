@@ -44,7 +44,10 @@ final class Connection {
     private boolean closed;
     private boolean hasSentRequest;
 
-    /** Whether it has sent a request other than ApiVersions, so that no new connection may replace it. */
+    /**
+     * Whether the client has sent a request other than ApiVersions. If so, a new connection may not replace this
+     * connection.
+     */
     private boolean isUsed;
 
     private boolean noted;
@@ -72,7 +75,7 @@ final class Connection {
     }
 
     /**
-     * Whether to record this client as one without a login now, which is done at its first request and then once an
+     * Whether it is time to record the client as anonymous, if it has no login: at its first request, and then once an
      * hour.
      */
     boolean isDueForNote(long nowNs) {
@@ -95,8 +98,8 @@ final class Connection {
     }
 
     /**
-     * Whether its next request must be handled by another thread: one took long in the last ten seconds, or is still
-     * waiting there.
+     * Whether the next request must be handled off the network thread: an earlier request took long in the last ten
+     * seconds, or is still queued for another thread.
      */
     boolean slow() {
         slow &= System.nanoTime() - lastBlockNs < SLOW_NS;
@@ -104,8 +107,8 @@ final class Connection {
     }
 
     /**
-     * Called when a request has blocked the network thread for a time. Short blocks may add up to a tenth of the time,
-     * because a garbage collection or a busy machine delays any request.
+     * Called when a request has blocked the network thread for {@code forNs}. Short blocks are tolerated up to a tenth
+     * of the elapsed time, because a garbage collection or a busy machine can delay any request.
      */
     void blocked(long forNs, long nowNs) {
         blockedNs = Math.max(0, blockedNs - (nowNs - lastBlockNs) / BLOCKED_SHARE) + forNs;
@@ -221,7 +224,7 @@ final class Connection {
                 || (oldest != null && oldest.isStarved(nowNs, allowedNs));
     }
 
-    /** Whether records that it sent are still to be appended. */
+    /** Whether records from this connection are still waiting to be appended. */
     boolean queued() {
         return exchanges.stream().anyMatch(Exchange::queued);
     }
@@ -253,7 +256,7 @@ final class Connection {
         return inputEnded && (!hasPendingResponses() || nowNs - inputEndedNs > allowedNs);
     }
 
-    /** Whether it has sent a complete request. */
+    /** Whether the client has sent a complete request. */
     boolean hasSentRequest() {
         return hasSentRequest;
     }

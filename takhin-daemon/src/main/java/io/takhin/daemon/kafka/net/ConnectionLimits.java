@@ -30,7 +30,8 @@ final class ConnectionLimits {
     }
 
     /**
-     * Registers a connection as {@link ConnectionSlots#acquire}. Those from an address share the memory of requests.
+     * Registers a connection, see {@link ConnectionSlots#acquire}. Connections from one address share a limit on
+     * request memory.
      */
     Optional<ConnectionSlots.Slot<RequestMemory.Usage>> acquire(InetAddress address, Runnable close) {
         var slot = slots.acquire(address, close);
@@ -54,7 +55,10 @@ final class ConnectionLimits {
         });
     }
 
-    /** At the total limit, the refused client is usually not the one that has the connections. */
+    /**
+     * Names the address with the most connections. At the total limit, that is usually not the address of the refused
+     * client.
+     */
     private String busiest() {
         return slots.busiest()
                 .map(most -> " (" + most.getKey().getHostAddress() + " has " + most.getValue() + ")")

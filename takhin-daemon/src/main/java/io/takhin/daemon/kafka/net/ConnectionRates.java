@@ -38,7 +38,7 @@ final class ConnectionRates {
         this.sensors = new SensorAccess(new ReentrantReadWriteLock(), metrics);
     }
 
-    /** Replaces the limit of an address; empty for those without their own. */
+    /** Replaces the limit of an address. The empty address stands for all addresses without a limit of their own. */
     void update(String address, Map<String, Double> newLimits) {
         var limit = newLimits.get(IP_CONNECTION_RATE_OVERRIDE_CONFIG);
         if (limit == null) {
@@ -67,7 +67,7 @@ final class ConnectionRates {
         }
     }
 
-    /** The name contains the limit, so that another limit begins with a new sensor. */
+    /** The sensor of an address. Its name contains the limit, so that a changed limit starts with a new sensor. */
     private Sensor sensor(String address, double limit) {
         return sensors.getOrCreate(
                 GROUP + "-" + address + "-" + limit,

@@ -87,7 +87,7 @@ final class Exchange {
         return gotMemory;
     }
 
-    /** Whether it has waited for the memory of its response for a long time. */
+    /** Whether the request has waited longer than {@code allowedNs} for the memory of its response. */
     boolean isStarved(long nowNs, long allowedNs) {
         return starved && nowNs - starvedSinceNs > allowedNs;
     }

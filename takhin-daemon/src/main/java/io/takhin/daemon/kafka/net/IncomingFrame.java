@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A frame of Kafka's protocol (length as i32, then that many bytes) while it is received and handled. Its buffer grows
- * with the received data, to at most four times its size; the connection's previous frame counts as received. Kafka's
- * own class allocates the declared length at once. So does this one for a large request, after its first bytes and from
- * a pool of its own, outside the heap.
+ * with the received data, to at most four times the received size; the connection's previous frame counts as received.
+ * Kafka's own class allocates the declared length at once. This class does so only for a large request, after its first
+ * bytes have arrived, and from a separate pool outside the heap.
  */
 final class IncomingFrame extends NetworkReceive {
 
@@ -32,7 +32,9 @@ final class IncomingFrame extends NetworkReceive {
 
     private static final VarHandle RECEIVE = receive();
 
-    /** An earlier frame counts up to this size, so that a usual produce request needs only one buffer. */
+    /**
+     * The previous frame counts as received up to this size, so that a typical Produce request needs only one buffer.
+     */
     private static final int CREDIT_BYTES_MAX = 256 << 10;
 
     private final int bytesMax;
@@ -63,7 +65,10 @@ final class IncomingFrame extends NetworkReceive {
         this.staysOpen = staysOpen;
     }
 
-    /** Kafka's channel creates the object itself, unless this field is set. No constructor accepts another one. */
+    /**
+     * Accesses the private field {@code receive} of Kafka's channel. The channel creates its own {@code NetworkReceive}
+     * unless this field is set, and no constructor accepts a replacement.
+     */
     private static VarHandle receive() {
         try {
             return MethodHandles.privateLookupIn(KafkaChannel.class, MethodHandles.lookup())
@@ -104,7 +109,7 @@ final class IncomingFrame extends NetworkReceive {
             }
         }
         if (bytes > bytesMax) {
-            return read + skim(channel);
+            return read + readOversized(channel);
         }
         while (ensureCapacity()) {
             var target = Objects.requireNonNull(buffer);
@@ -123,7 +128,7 @@ final class IncomingFrame extends NetworkReceive {
     }
 
     /** Reads a frame above the limit without keeping its records. */
-    private long skim(ScatteringByteChannel channel) throws IOException {
+    private long readOversized(ScatteringByteChannel channel) throws IOException {
         if (oversized == null) {
             starved = !memory.tryAdd(OversizedProduce.MEMORY_BYTES);
             if (starved) {

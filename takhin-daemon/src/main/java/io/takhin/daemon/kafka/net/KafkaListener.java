@@ -99,7 +99,7 @@ final class KafkaListener implements AutoCloseable {
             if (address.isUnresolved()) {
                 throw new IOException("the Kafka address " + settings.host() + " has no IP address");
             }
-            // As for a server's socket: connections of an ended process do not block the port.
+            // As on a server socket, so that the connections of a process that has exited do not block the port.
             reserved.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             return new KafkaListener(
                     settings, limits, reserved.bind(address), connections, memory, slowRequests, quotas);

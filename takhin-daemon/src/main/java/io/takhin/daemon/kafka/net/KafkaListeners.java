@@ -49,8 +49,9 @@ public final class KafkaListeners implements AutoCloseable {
     }
 
     /**
-     * The threads for requests that take long. Each connection has at most one request there. If the queue is full,
-     * because the limit on connections was raised after the start, network threads handle such requests themselves.
+     * The threads for requests that take long. Each connection has at most one request in this executor. If the queue
+     * is full, because the limit on connections was raised after the start, network threads handle such requests
+     * themselves.
      */
     private static ThreadPoolExecutor slowThreads(ListenerLimits limits, String name) {
         var executor = new ThreadPoolExecutor(
@@ -75,7 +76,9 @@ public final class KafkaListeners implements AutoCloseable {
         return bind(settings, limits, new BytePool("large-batches", limits.maxRequestBytes()), Long.MAX_VALUE);
     }
 
-    /** The same, with a pool for large requests that others use as well, and the heap for TLS connections. */
+    /**
+     * Binds the addresses, with a shared pool for large requests and with {@code tlsBytes} of heap for TLS connections.
+     */
     public static KafkaListeners bind(
             List<ListenerSettings> settings, ListenerLimits limits, BytePool largeBatches, long tlsBytes)
             throws IOException {

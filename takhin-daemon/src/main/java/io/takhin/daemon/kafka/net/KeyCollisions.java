@@ -52,7 +52,10 @@ final class KeyCollisions {
      */
     private static final long STEPS_MAX = 100_000_000;
 
-    /** Divides the length of a run of elements that are close to their own slots, because it soon has gaps. */
+    /**
+     * Divisor for the length of a run of displaced elements. If they are close to their own slots, removals soon break
+     * up the run with gaps.
+     */
     private static final int GAPS = 8;
 
     /** Versions of Produce without topic ids have the id zero as the second part of the key. */
@@ -138,8 +141,8 @@ final class KeyCollisions {
     }
 
     /**
-     * Steps to add the elements to a table that is created for their number and grows at the last one, and to a table
-     * that grows with them. Stops counting above the limit.
+     * Counts the steps to add the elements to two tables: a table that is sized for them and grows at the last element,
+     * and a table that grows as they are added. Stops counting above the limit.
      */
     private static long steps(int[] hashes) {
         int created = 2 * hashes.length + 1;

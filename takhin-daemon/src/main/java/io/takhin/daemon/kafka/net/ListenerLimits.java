@@ -66,7 +66,7 @@ public record ListenerLimits(
         }
     }
 
-    /** The limit of fields that goes with a maximum size of requests other than Produce. */
+    /** The maximum number of fields in a request, given the maximum size of requests other than Produce. */
     public static int fieldsMax(int smallRequestBytesMax) {
         return Math.max(FIELDS_MAX, smallRequestBytesMax / 4);
     }

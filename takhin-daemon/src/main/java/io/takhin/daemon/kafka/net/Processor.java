@@ -29,12 +29,15 @@ final class Processor implements Runnable {
 
     private static final long POLL_MS = 500;
 
-    /** Without connections nothing can time out. */
-    private static final long UNUSED_POLL_MS = 60_000;
+    /** The poll timeout without connections. It is long, because nothing can time out. */
+    private static final long IDLE_POLL_MS = 60_000;
 
     private static final long RETRY_MS = 10;
 
-    /** Smaller requests gain from being held back, because several then arrive together. */
+    /**
+     * Requests of at least this size get an immediate TCP acknowledgement. Smaller requests benefit if the client holds
+     * them back, because several then arrive together.
+     */
     private static final int QUICK_ACK_BYTES = 8 << 10;
 
     private record NewConnection(String id, SocketChannel channel, ConnectionSlots.Slot<RequestMemory.Usage> slot) {}
@@ -172,7 +175,8 @@ final class Processor implements Runnable {
             }
             advanceCompleted();
             if (draining) {
-                // Muting fails during a TLS handshake, and the responses of other connections would not be sent.
+                // Mute only ready channels. Muting fails during a TLS handshake, and that failure would keep the
+                // responses of other connections from being sent.
                 selector.channels().stream().filter(KafkaChannel::ready).forEach(ready -> selector.mute(ready.id()));
             }
             pipeline.retryWaiting();
@@ -193,7 +197,7 @@ final class Processor implements Runnable {
 
     private long waitMs() {
         if (connections.isEmpty() && !draining) {
-            return UNUSED_POLL_MS;
+            return IDLE_POLL_MS;
         }
         return draining || pipeline.isWaiting() || memory.isShort() ? RETRY_MS : POLL_MS;
     }
@@ -247,8 +251,8 @@ final class Processor implements Runnable {
 
     /**
      * Sends TCP's acknowledgement now instead of with the response. A client that uses Nagle's algorithm (RFC 896), as
-     * many releases of librdkafka do, holds back the end of its next request until then, so the two could not share a
-     * sync.
+     * many releases of librdkafka do, holds back the end of its next request until the acknowledgement, so the two
+     * requests could not share an fsync.
      */
     private static void acknowledge(KafkaChannel channel) {
         try {

@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.memory.MemoryPool;
 
 /**
- * Tells a selector when to read connections again whose requests got no memory: every 10 ms. Kafka's selector asks its
- * memory pool for that, and takes memory from it only for requests that it allocates itself. Owned by the selector's
- * thread.
+ * Makes a selector retry every 10 ms to read the connections whose requests got no memory. Kafka's selector asks its
+ * memory pool when to retry, and takes memory from the pool only for requests that it allocates itself. Owned by the
+ * selector's thread.
  */
 final class ReadRetries implements MemoryPool {
 

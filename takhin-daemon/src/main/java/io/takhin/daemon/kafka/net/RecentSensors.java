@@ -19,7 +19,10 @@ final class RecentSensors {
 
     private final Metrics metrics;
 
-    /** The sensors of each client by the name of the first, in the order of their use. Guarded by {@code this}. */
+    /**
+     * The sensors of each client, keyed by the name of its first sensor, least recently used first. Guarded by
+     * {@code this}.
+     */
     private final LinkedHashMap<String, List<Sensor>> byUse = new LinkedHashMap<>(16, 0.75f, true);
 
     RecentSensors(Metrics metrics) {

@@ -26,10 +26,10 @@ final class RequestMemory {
     private static final int SMALL_SHARE = 8;
 
     /**
-     * Share of queued appends. With the default heap and serial collector they then fit into a survivor space;
-     * otherwise they are promoted, and full collections may pause the node for longer than a follower waits for its
-     * leader. A LAN needs less: the default settings of a producer allow 5 MB in flight, and more in the queue only
-     * adds latency.
+     * Queued appends may use the limit divided by this number. With the default heap and serial collector they then fit
+     * into a survivor space; otherwise they are promoted, and full collections may pause the node for longer than a
+     * follower waits for its leader. A LAN needs less: the default settings of a producer allow 5 MB in flight, and
+     * more in the queue only adds latency.
      */
     private static final int QUEUE_SHARE = 8;
 
@@ -68,7 +68,7 @@ final class RequestMemory {
             this.bytesMax = bytesMax;
         }
 
-        /** Adds memory within the limit. The only request may exceed it. */
+        /** Adds memory within the limit. A request may exceed the limit if no memory is in use. */
         private boolean tryAdd(long more) {
             long before = used.get();
             while (before == 0 || before + more <= bytesMax.getAsLong()) {
@@ -100,7 +100,7 @@ final class RequestMemory {
         private long largeBytes;
         private boolean closed;
 
-        /** That of the previous request of the connection, until this one is closed. */
+        /** The share of the connection's previous request; null if there is none, or once this share is closed. */
         private @Nullable Share previous;
 
         private Share(Usage ofAddress, @Nullable Share previous) {
@@ -176,8 +176,9 @@ final class RequestMemory {
         }
 
         /**
-         * Called when the request is complete and has released what it needs no longer. Unless the limit is still
-         * exceeded, another request may exceed it now: this one may wait long for its response.
+         * Called when the request is complete and has released the memory that it no longer needs. Unless the limit is
+         * still exceeded, lets another request exceed the limit, because this request may wait a long time for its
+         * response.
          */
         void complete() {
             if (!ofAddress.isOverLimit() && !total.isOverLimit()) {

@@ -203,7 +203,7 @@ final class RequestPipeline {
             if (channel(connection.id).isPresent()) {
                 var admitted = starter.admitted(exchange, response);
                 if (admitted.isEmpty()) {
-                    // Don't handle or log a failure again.
+                    // Keep the response, so that the next attempt to send it does not handle or log a failure again.
                     exchange.started(Reply.now(response));
                     return false;
                 }

@@ -43,16 +43,20 @@ final class RequestStarter {
     /** Requests with more fields are handled by separate threads, because a network thread serves many connections. */
     private static final int FIELDS_MAX = 4000;
 
-    /** The same for larger responses. */
+    /** Requests with larger responses are also handled by separate threads. */
     private static final long QUICK_RESPONSE_BYTES = 1 << 20;
 
-    /** After requests that took longer, the next ones of their connection are handled by separate threads. */
+    /**
+     * After a request that took longer than this, the next requests of its connection are handled by separate threads.
+     */
     private static final long QUICK_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Smaller responses may always be sent. */
     private static final int SMALL_RESPONSE_BYTES = 4 << 10;
 
-    /** Requests for larger responses are refused. One request at a time may exceed the memory for all. */
+    /**
+     * Requests for larger responses are refused. One request at a time may exceed the memory limit for all requests.
+     */
     private static final long RESPONSE_BYTES_MAX = MemoryBudget.oversizedBytesMax();
 
     private final RequestParser parser;
@@ -133,7 +137,7 @@ final class RequestStarter {
             noteAnonymous(channel, header);
         }
         boolean pipelined = registry.pipelined(header.apiKey());
-        // Responses to others must not cause a refusal.
+        // Cap the estimate: it comes from responses to other requests, which must not cause this request to be refused.
         long estimate = Math.min(sizes.next(header.apiKey()), RESPONSE_BYTES_MAX);
         long responseBytes = Math.max(registry.responseBytes(parsed.request()), estimate);
         boolean slow = parsed.fields() > FIELDS_MAX
@@ -174,7 +178,7 @@ final class RequestStarter {
         var _ = future.whenComplete((reply, _) -> {
             try {
                 if (reply instanceof Reply.Answer(var response)) {
-                    // Already now, because many requests may start before this response is sent.
+                    // Record the size before the response is sent, because many requests may start in the meantime.
                     sizes.built(exchange.request.apiKey(), exchange.context.apiVersion(), response);
                 }
             } finally {

@@ -10,7 +10,7 @@ import org.apache.kafka.common.network.TransferableChannel;
  */
 final class ResponseSend implements Send {
 
-    /** With TLS, some milliseconds of CPU time. */
+    /** The maximum size of one write. With TLS, it takes a few milliseconds of CPU time. */
     private static final int PART_BYTES = 256 << 10;
 
     private final Send response;

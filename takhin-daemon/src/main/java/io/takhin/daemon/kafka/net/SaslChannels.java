@@ -63,7 +63,7 @@ final class SaslChannels extends SaslChannelBuilder {
     }
 
     /**
-     * Creates them from Kafka's configs.
+     * Creates the channel builder from Kafka's configs.
      *
      * @param loginBytesMax the maximum size of a frame during the login
      */

@@ -29,7 +29,10 @@ record SaslCredentials(
     /** The token in the first message of OAUTHBEARER (RFC 7628 §3.1). */
     private static final Pattern BEARER = Pattern.compile("\\x01auth=\\w++ ++([^\\x01]++)\\x01");
 
-    /** The start of SCRAM's first message (RFC 5802 §7), as Kafka accepts it. A longer name can't exist. */
+    /**
+     * The start of SCRAM's first message (RFC 5802 §7), as Kafka accepts it. The pattern accepts user names only up to
+     * their maximum length.
+     */
     private static final Pattern SCRAM =
             Pattern.compile("n,(?:a=[^,]*)?,(?:m=[^,]*,)?n=([^,]{0," + SecurityState.NAME_CHARS_MAX + "}),");
 

@@ -24,7 +24,7 @@ final class SaslLogin implements AuthenticateCallbackHandler {
     private final SaslUsers users;
     private final InetAddress address;
 
-    /** The user whose login the authenticator decides, without {@link SaslUsers#check}. */
+    /** The user whose login is pending and is decided by Kafka's authenticator instead of {@link SaslUsers#check}. */
     private @Nullable String undecided;
 
     private SaslCredentials credentials = SaslCredentials.NONE;

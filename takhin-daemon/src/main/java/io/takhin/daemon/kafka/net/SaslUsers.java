@@ -34,7 +34,7 @@ public final class SaslUsers {
     private final Optional<IdentityProvider> provider;
 
     /**
-     * Creates it.
+     * Combines the configured users with the cluster's users.
      *
      * @param passwords user names and passwords from this node's configuration
      * @param cluster the current security state of the cluster
@@ -59,7 +59,7 @@ public final class SaslUsers {
         this.provider = provider;
     }
 
-    /** These users, and those of an identity provider. */
+    /** Returns a copy that also accepts the users of an identity provider. */
     SaslUsers with(IdentityProvider added) {
         return new SaslUsers(passwords, cluster, logins, audit, Optional.of(added));
     }

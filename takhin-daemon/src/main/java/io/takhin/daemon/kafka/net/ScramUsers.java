@@ -29,7 +29,7 @@ final class ScramUsers extends CredentialCache {
     private final Map<String, Keys> caches = new HashMap<>();
 
     ScramUsers(Collection<String> mechanisms, Map<String, String> passwords, Supplier<SecurityState> cluster) {
-        // Used while the cluster has no secret.
+        // The fallback while the cluster has no salt secret.
         var own = SaltSecret.draw();
         for (var name : mechanisms) {
             var mechanism = ScramMechanism.forMechanismName(name);

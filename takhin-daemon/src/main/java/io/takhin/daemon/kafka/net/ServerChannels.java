@@ -68,7 +68,8 @@ final class ServerChannels {
                     security, users, configs(security.tls()), LOGIN_BYTES_MAX, credentials, _ -> versions());
         }
         return ChannelBuilders.serverChannelBuilder(
-                // Only the prefix of configs, as ListenerSecurity writes them.
+                // The listener name serves only as the prefix of configs, and must match the prefix that
+                // ListenerSecurity writes.
                 ListenerName.forSecurityProtocol(security.protocol()),
                 false,
                 security.protocol(),
@@ -80,7 +81,7 @@ final class ServerChannels {
                 _ -> versions());
     }
 
-    /** Kafka's security configs with these of ssl.*. */
+    /** Kafka's security configs, combined with the given {@code ssl.*} configs. */
     AbstractConfig configs(Map<String, Object> tls) {
         var configs = new HashMap<>(security.configs());
         configs.putAll(tls);

@@ -10,8 +10,8 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * Runs requests that may take long, on separate threads. The clients that have such requests use them in turn, so a
- * client with many of them delays another client only by the one that is running. Requests that are probably short have
+ * Runs requests that may take long, on separate threads. Clients take turns on these threads, so a client with many
+ * such requests delays another client only by the request that is running. Requests that are probably short have
  * threads of their own. Thread-safe.
  */
 final class SlowRequests {
@@ -20,11 +20,11 @@ final class SlowRequests {
     private final Turns others;
 
     /**
-     * Creates it.
+     * Creates a scheduler on two executors.
      *
      * @param large runs requests that are known to take long
-     * @param others runs the requests of connections with an earlier one that has taken long. That can be due to other
-     *     processes of the machine
+     * @param others runs the requests of connections on which an earlier request took long, which may have been caused
+     *     by other processes on the machine
      */
     SlowRequests(Executor large, Executor others) {
         this.large = new Turns(large);
@@ -53,7 +53,7 @@ final class SlowRequests {
             threads.execute(this::runNext);
         }
 
-        /** Called once for each request, but runs that of the client whose turn it is. */
+        /** Runs the oldest request of the client whose turn it is. Called once for each submitted request. */
         private void runNext() {
             Runnable request;
             synchronized (clients) {

@@ -51,7 +51,7 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
     /** Created by Kafka from the class name. */
     public TokenLogin() {}
 
-    /** Decides a token of the cluster. */
+    /** Validates a token that the cluster has issued, and passes the result to the callback. */
     static void answer(OAuthBearerValidatorCallback asked, SaslUsers users) {
         var value = asked.tokenValue();
         users.token(value)

@@ -8,7 +8,7 @@ import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 
-/** The user of a connection that authenticated with a token. Equal to others with the same user (KIP-368). */
+/** The user of a connection that authenticated with a token. Equal to other principals with the same user (KIP-368). */
 final class TokenPrincipal extends KafkaPrincipal implements Callers.Member {
 
     private static final String TOKEN_PROPERTY = "OAUTHBEARER.token";

@@ -39,7 +39,7 @@ public final class NodeRequests {
     private volatile @Nullable ApiRegistry handlers;
 
     /**
-     * Creates it.
+     * Creates a sender of requests.
      *
      * @param backend provides the connections to other nodes
      */

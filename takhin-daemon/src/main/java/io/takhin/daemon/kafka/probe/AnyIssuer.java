@@ -12,9 +12,9 @@ import java.util.Set;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Checks a server's certificates for what clients refuse whichever root they trust. An expired cross-signed CA at the
- * end of a chain counts too, although clients that trust that CA itself ignore it. The JDK adds the check of the host
- * name to a trust manager of this type.
+ * Checks a server's certificates for defects that clients reject regardless of which root they trust. An expired
+ * cross-signed CA at the end of a chain also counts as a defect, although clients that trust that CA itself ignore it.
+ * The JDK adds the check of the host name to a trust manager of this type.
  */
 final class AnyIssuer implements X509TrustManager {
 

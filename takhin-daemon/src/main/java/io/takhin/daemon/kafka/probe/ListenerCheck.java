@@ -133,7 +133,7 @@ public record ListenerCheck(
             }
             connection.call(new MetadataRequest.Builder(List.of(), false).build(), MetadataResponse.class);
             requireArrival(before, address);
-            // The request would create the topic.
+            // Skip FindCoordinator while the topic is missing, because the request would create it.
             if (state.metadata().topic(Topic.GROUP_METADATA_TOPIC_NAME).isPresent()) {
                 findCoordinator(connection, address);
             }

@@ -120,7 +120,7 @@ public final class TransactionCheck implements ProbeCheck.Action {
         var image = backend.metadata();
         boolean scans = PartitionScans.mayRepeat(image.partitionCount(), System.nanoTime() - scannedNanos);
         scannedNanos = scans ? System.nanoTime() : scannedNanos;
-        // The source of a mirror ends its transactions.
+        // Skip mirrored topics: their transactions are ended at the source.
         var all = image.topics().stream().filter(each -> each.mirror() == null).flatMap(TopicState::partitions);
         var candidates = scans ? all : before.keySet().stream();
         candidates.forEach(id -> Leadership.status(backend, id)
@@ -134,7 +134,7 @@ public final class TransactionCheck implements ProbeCheck.Action {
 
     /**
      * Starts to settle a partition's open transactions if no coordinator knows the oldest one, and adds each to
-     * {@code settling} under its description. The settler leaves those alone that are still running.
+     * {@code settling} under its description. The settler does not end transactions that are still running.
      */
     private void settleOrphans(PartitionId id, Map<String, CompletableFuture<Void>> settling)
             throws ProbeException, InterruptedException {
@@ -158,8 +158,8 @@ public final class TransactionCheck implements ProbeCheck.Action {
     }
 
     /**
-     * Whether a coordinator has an open transaction of the producer in the partition. One that can't say counts as not
-     * having it, because the settler reads the logs before it ends anything.
+     * Whether a coordinator has an open transaction of the producer in the partition. A coordinator that can't answer
+     * counts as not having the transaction. This is safe, because the settler reads the logs before it ends anything.
      */
     private boolean isCoordinated(long producerId, String name, int partition)
             throws ProbeException, InterruptedException {

@@ -14,23 +14,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.errors.RetriableException;
 
 /**
- * Gives a retriable error to a batch that is out of order only because this node has just refused an earlier one, for
- * instance a moment before it became the leader. librdkafka takes OUT_OF_ORDER_SEQUENCE_NUMBER for a loss of records
- * and stops, if the earlier batch had an unknown outcome before. Thread-safe. Times are those of
+ * Gives a retriable error to a batch that is out of order only because this node has just refused an earlier batch, for
+ * instance a moment before it became the leader. If a previous attempt of the earlier batch had an unknown outcome,
+ * librdkafka treats OUT_OF_ORDER_SEQUENCE_NUMBER as a loss of records and stops. Thread-safe. Times are those of
  * {@link System#nanoTime}.
  */
 public final class OvertakingBatches {
 
     private static final int PRODUCERS_MAX = 10_000;
 
-    /** The producer has sent the earlier batch again by then, or has given it up. */
+    /** How long a refusal is remembered. By then the producer has resent the refused batch, or has stopped retrying. */
     private static final long REMEMBERED_NANOS = Duration.ofSeconds(30).toNanos();
 
     private record Producer(PartitionId partition, long id, short epoch) {}
 
     private record Refused(int sequence, long nanos) {}
 
-    /** The earliest batch of each producer that it has to send again. */
+    /** For each producer, the earliest refused batch that it must resend. */
     private final Map<Producer, Refused> refused = new ConcurrentHashMap<>();
 
     /** Returns the outcome to report for the first batch in a buffer. */
@@ -53,7 +53,7 @@ public final class OvertakingBatches {
             return Outcome.reject(Reason.NOT_LEADER, "an earlier batch was refused and must be sent again");
         }
         if (outcome instanceof Outcome.Done<Appended>) {
-            // Unless it is a duplicate from before the refused batch.
+            // Forget the refusal, unless this batch is a duplicate that precedes the refused batch.
             if (earlier != null && !Sequences.isBefore(sequence, earlier.sequence)) {
                 refused.remove(producer);
             }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * validated when they are appended.
  *
  * @param appends checks and appends the records
- * @param overtaking keeps a refusal from looking like a loss to the batches after it
+ * @param overtaking gives a retriable error to batches that are out of order only because an earlier batch was refused
  */
 public record ProduceHandler(Partitions backend, ClientAppends appends, OvertakingBatches overtaking)
         implements ApiHandler<ProduceRequest> {

@@ -19,8 +19,11 @@ record Acknowledgements(Uuid topicId, int partition, List<ShareAcknowledgementBa
     /** An offset without a record. */
     private static final byte GAP = 0;
 
-    /** Far more than can be in flight. Kafka puts all types into a map before it looks at the locks. */
-    private static final int IMPOSSIBLE_TYPES = 100_000;
+    /**
+     * The limit on acknowledge types in a range, far above the number of records that can be in flight. It is needed
+     * because Kafka puts all types into a map before it checks the locks.
+     */
+    private static final int TYPES_LIMIT = 100_000;
 
     static List<Acknowledgements> of(ShareFetchRequestData request) {
         return request.topics().stream()
@@ -50,7 +53,8 @@ record Acknowledgements(Uuid topicId, int partition, List<ShareAcknowledgementBa
     }
 
     /**
-     * Why they are malformed. The ranges must ascend, and each has one type, or one for each offset.
+     * Returns why the acknowledgements are malformed; empty if they are valid. The ranges must ascend, and each range
+     * must have a single type, or one type for each offset.
      *
      * @param renews whether the request says that it renews locks (KIP-1222)
      */
@@ -65,7 +69,7 @@ record Acknowledgements(Uuid topicId, int partition, List<ShareAcknowledgementBa
             if (types.isEmpty() || (types.size() > 1 && types.size() - 1 != batch.lastOffset() - batch.firstOffset())) {
                 return Optional.of("a range of offsets needs one acknowledge type, or one for each offset");
             }
-            if (types.size() >= IMPOSSIBLE_TYPES) {
+            if (types.size() >= TYPES_LIMIT) {
                 return Optional.of("a range has more acknowledge types than a member can have records");
             }
             if (types.stream().anyMatch(type -> type < GAP || type > typeMax)) {
@@ -76,7 +80,7 @@ record Acknowledgements(Uuid topicId, int partition, List<ShareAcknowledgementBa
         return Optional.empty();
     }
 
-    /** Counts the records, after they were applied. */
+    /** Counts the acknowledged records. Called after the acknowledgements were applied. */
     void count(ShareCounts counts) {
         for (var batch : batches) {
             var types = batch.acknowledgeTypes();

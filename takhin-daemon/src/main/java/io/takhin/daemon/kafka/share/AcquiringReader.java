@@ -40,8 +40,8 @@ final class AcquiringReader {
     private final Runnable onSkipped;
 
     /**
-     * The size of the next read: twice what the last one needed. The log verifies all that is read, and clients allow
-     * far more bytes than their limit on records takes.
+     * The size of the next read: twice what the previous read needed. Reads are kept small because the log verifies
+     * every byte that is read, and a client's byte limit is far larger than its record limit requires.
      */
     private int readBytes = FIRST_READ_BYTES;
 

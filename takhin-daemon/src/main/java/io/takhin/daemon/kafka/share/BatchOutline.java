@@ -34,8 +34,9 @@ record BatchOutline(RecordSlice slice, MemoryRecords headers, List<Extent> exten
      *
      * @param start the first available offset; the start offset may advance up to it during the read
      * @param firstNew the first offset that was never acquired
-     * @param wanted the outline ends with the batch that has this many offsets from {@code firstNew} on
-     * @param allowed it has at most this many of those offsets
+     * @param wanted the outline ends with the batch in which it reaches this many offsets, counted from
+     *     {@code firstNew}
+     * @param allowed the maximum number of offsets in the outline, counted from {@code firstNew}
      */
     record Bounds(long start, long firstNew, int wanted, int allowed) {}
 
@@ -56,10 +57,10 @@ record BatchOutline(RecordSlice slice, MemoryRecords headers, List<Extent> exten
             long size = BatchFormat.sizeAt(window, inWindow);
             long first = Math.max(window.getLong(inWindow), bounds.start);
             if (at == 0) {
-                // Compaction may have removed the offsets before it.
+                // Compaction may have removed the offsets before the first batch.
                 firstNew = Math.max(firstNew, first);
             }
-            // Even if nothing is allowed, the caller must learn that records in flight were removed.
+            // Even if no new offset is allowed, include one: the caller must learn that records in flight were removed.
             int allowed = at == 0 && bounds.start < bounds.firstNew && first >= bounds.firstNew
                     ? Math.max(1, bounds.allowed)
                     : bounds.allowed;
@@ -98,7 +99,7 @@ record BatchOutline(RecordSlice slice, MemoryRecords headers, List<Extent> exten
                 .filter(extent -> extent.lastOffset >= first && extent.firstOffset <= last)
                 .toList();
         if (overlapping.isEmpty()) {
-            // Compaction has removed them. The client acknowledges them as gaps.
+            // Compaction has removed these records. The client acknowledges their offsets as gaps.
             return MemoryRecords.EMPTY;
         }
         int start = overlapping.getFirst().start;

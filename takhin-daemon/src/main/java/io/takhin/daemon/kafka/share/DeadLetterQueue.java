@@ -26,7 +26,10 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
     private final Executor shareThread;
     private final Consumer<CompletableFuture<?>> onQueued;
 
-    /** By their next offset. Guarded by {@code this}. A round is scheduled or running while there are any. */
+    /**
+     * The pending ranges, by their next offset. Guarded by {@code this}. A round is scheduled or running while the map
+     * is not empty.
+     */
     private final NavigableMap<Long, Pending> pending = new TreeMap<>();
 
     private record Pending(ShareGroupDLQRecordParameter range, CompletableFuture<Void> written) {}

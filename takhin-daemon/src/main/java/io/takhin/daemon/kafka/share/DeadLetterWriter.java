@@ -48,9 +48,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the records that share groups have given up to their dead-letter topics (KIP-1191). The node writes them with
- * its own permissions, as in Kafka, so a topic must have the configured prefix and opt in. If it does not, the records
- * are archived without a dead letter, which is logged and counted. Thread-safe; {@link #write} blocks.
+ * Writes dead letters for the records that share groups have stopped delivering (KIP-1191). The node writes them with
+ * its own permissions, as in Kafka, so a dead-letter topic must have the configured prefix and opt in. Otherwise, the
+ * records are archived without a dead letter, which is logged and counted. Thread-safe; {@link #write} blocks.
  */
 final class DeadLetterWriter implements AutoCloseable {
 
@@ -71,7 +71,7 @@ final class DeadLetterWriter implements AutoCloseable {
     private final ShareCounts counts;
     private final LoggedAddresses logged = new LoggedAddresses();
 
-    /** Its queue has at most one task for each share partition. */
+    /** The executor's queue has at most one task for each share partition. */
     private final ScheduledExecutorService threads = new ScheduledThreadPoolExecutor(
             THREADS,
             Thread.ofPlatform().daemon().name("takhin-share-dead-letters-", 0).factory(),
@@ -99,8 +99,9 @@ final class DeadLetterWriter implements AutoCloseable {
     }
 
     /**
-     * Writes one batch for the first offsets of ascending ranges of one share partition. Returns the offset before
-     * which all are settled; that is the first one after a temporary failure.
+     * Writes one batch of dead letters for the first offsets of the ranges, which must ascend and belong to one share
+     * partition. Returns the offset before which all records are settled. After a temporary failure, that is the first
+     * offset of the first range.
      */
     long write(List<ShareGroupDLQRecordParameter> ranges) {
         var first = ranges.getFirst();
@@ -197,7 +198,10 @@ final class DeadLetterWriter implements AutoCloseable {
         }
     }
 
-    /** Adds letters without content for the offsets of the ranges in an interval. Returns how far it got. */
+    /**
+     * Adds dead letters without key and value for the offsets of the ranges from {@code from} to before {@code to}.
+     * Returns the first offset that did not fit into the batch, or {@code to}.
+     */
     private static long fill(List<ShareGroupDLQRecordParameter> ranges, DeadLetterBatch batch, long from, long to) {
         for (var range : ranges) {
             for (long offset = Math.max(from, range.firstOffset());
@@ -211,7 +215,10 @@ final class DeadLetterWriter implements AutoCloseable {
         return to;
     }
 
-    /** Adds letters with the keys and values of one read. Records that are deleted get letters without content. */
+    /**
+     * Adds dead letters with the keys and values from one read of the log. Deleted records get dead letters without key
+     * and value.
+     */
     private long copy(List<ShareGroupDLQRecordParameter> ranges, DeadLetterBatch batch) {
         var byOffset = new TreeMap<Long, ShareGroupDLQRecordParameter>();
         ranges.forEach(range -> byOffset.put(range.firstOffset(), range));
@@ -259,7 +266,7 @@ final class DeadLetterWriter implements AutoCloseable {
             slice.read(buffer, 0);
             return MemoryRecords.readableRecords(buffer.flip());
         } catch (IOException | OffsetOutOfRangeException e) {
-            // The next round sees a new start of the log.
+            // Fail with a retriable error: if the log start offset has advanced, the next round sees it.
             throw Errors.KAFKA_STORAGE_ERROR.exception(e.getMessage());
         }
     }

@@ -45,7 +45,10 @@ record Delivery(ApiError error, BaseRecords records, List<AcquiredRecords> acqui
                 .sum();
     }
 
-    /** Whether the client should get this at once. It would repeat the request without a pause after other errors. */
+    /**
+     * Whether the client should get this result at once: it has records, or an error other than UNKNOWN_SERVER_ERROR.
+     * After that error, the client would repeat the request without a pause.
+     */
     boolean isUrgent() {
         return !acquired.isEmpty() || (error.isFailure() && !error.is(Errors.UNKNOWN_SERVER_ERROR));
     }

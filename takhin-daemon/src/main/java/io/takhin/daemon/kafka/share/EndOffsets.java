@@ -40,6 +40,6 @@ public record EndOffsets(Partitions backend) implements PartitionMetadataClient 
 
     @Override
     public void close() {
-        // It has no threads.
+        // Nothing to close: this class has no threads.
     }
 }

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  * A partition as one share group reads it from this leader. It loads the stored state into Kafka's state machine, and
  * lets members acquire records one after another, through its {@link AcquiringReader}.
  *
- * <p>It is in use while a session holds it or a write is pending. It serves no more after a change of leadership, a
+ * <p>It is in use while a session holds it or a write is pending. It stops serving after a change of leadership, a
  * failed write or an unexpected exception. The next request then loads a successor, for which all records that were
- * locked here are available again. Owned by the share thread.
+ * locked in this instance are available again. Owned by the share thread.
  */
 final class LedPartition {
 
@@ -45,7 +45,7 @@ final class LedPartition {
     private final AcquiringReader reader;
     private final Consumer<LedPartition> onUnused;
 
-    /** Lock timeouts change these two on the timer's thread. */
+    /** Thread-safe, like {@code users}, because lock timeouts access both on the timer's thread. */
     private final Set<Runnable> waiters = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger users = new AtomicInteger();
@@ -60,10 +60,10 @@ final class LedPartition {
     private boolean discarded;
 
     /**
-     * Creates it without loading it.
+     * Creates the share partition without loading its state.
      *
      * @param predecessor see {@link #drained}
-     * @param onUnused called once, when it is no longer in use
+     * @param onUnused called once, when the share partition is no longer in use
      */
     LedPartition(
             ShareNode node,
@@ -126,12 +126,12 @@ final class LedPartition {
         }
     }
 
-    /** Keeps it loaded until {@link #letGo}. Thread-safe. */
+    /** Keeps the share partition loaded until {@link #releaseHold}. Thread-safe. */
     void hold() {
         users.incrementAndGet();
     }
 
-    void letGo() {
+    void releaseHold() {
         if (users.decrementAndGet() == 0 && !discarded) {
             discarded = true;
             stored.close();
@@ -148,14 +148,14 @@ final class LedPartition {
         hold();
         var _ = work.whenCompleteAsync(
                 (_, _) -> {
-                    letGo();
+                    releaseHold();
                     wake();
                     storeStartSoon();
                 },
                 node.thread());
     }
 
-    /** Under load, the next acknowledgement stores the start offset anyway. */
+    /** Stores the start offset after a delay, because under load the next acknowledgement stores it anyway. */
     private void storeStartSoon() {
         if (!startDue && !discarded) {
             startDue = true;
@@ -184,7 +184,10 @@ final class LedPartition {
         countedRecords = now;
     }
 
-    /** Kafka's offsets can't tell one record from none; it counts as none. */
+    /**
+     * The number of records in flight. Kafka's start and end offsets are equal both for one record and for none, so one
+     * record counts as none.
+     */
     private static long inFlight(RecordLocks locks) {
         long span = locks.endOffset() - locks.startOffset();
         return span == 0 ? 0 : span + 1;
@@ -219,7 +222,8 @@ final class LedPartition {
             return CompletableFuture.completedFuture(Delivery.NOTHING);
         }
         if (state.nextFetchOffset() < state.startOffset()) {
-            // Deleted records were released during the skip, and only a new load makes Kafka stop asking for them.
+            // The next offset is below the start offset: deleted records were released while they were being skipped.
+            // Only a reload makes Kafka's state machine stop asking for them.
             var _ = storeStart();
             stored.close();
             return CompletableFuture.completedFuture(Delivery.failed(failure));

@@ -10,25 +10,28 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Counts the memory of share sessions, loaded share partitions and their records in flight. Sessions and partitions may
- * use three quarters of it, those of one client address half, and further ones are refused. Records are never refused:
- * when the memory is used up, each share partition continues with few records in flight. Changed only by the share
- * thread.
+ * use three quarters of the limit, and those of one client address may use half. Further sessions and partitions are
+ * refused. Records are never refused: when the memory is used up, each share partition continues with few records in
+ * flight. Changed only by the share thread.
  */
 final class LockMemory {
 
     static final int SESSION_BYTES = 600;
 
-    /** A partition in a session. */
+    /** Estimated memory for a partition in a session. */
     static final int ENTRY_BYTES = 120;
 
-    /** A loaded share partition with {@link #RECORDS_MIN} records. */
+    /** Estimated memory for a loaded share partition with {@link #RECORDS_MIN} records. */
     @Limit(
             of = "Heap of each partition that a share group reads from a node; with the sessions, in up to three"
                     + " quarters of the pool `share-locks`, and half from one address",
             value = "further sessions and partitions are refused, which clients retry and the health reports")
     static final int PARTITION_BYTES = 3000;
 
-    /** The state and the timer of a record. Whole batches need less, but any of them can be split later. */
+    /**
+     * Estimated memory for the state and the timer of a record. Whole batches need less, but any batch can be split
+     * later.
+     */
     private static final int RECORD_BYTES = 200;
 
     private static final int RECORDS_MIN = 10;
@@ -83,7 +86,7 @@ final class LockMemory {
         records.addAndGet(count);
     }
 
-    /** How many new records a share partition may acquire that has this many in flight. */
+    /** How many new records a share partition may acquire, given the number of its records in flight. */
     int recordsAllowed(long inFlight) {
         long free = (bytesMax - usedBytes()) / RECORD_BYTES;
         return Math.clamp(Math.max(free, RECORDS_MIN - inFlight), 0, ACQUIRED_MAX);

@@ -4,8 +4,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.server.share.metrics.SharePartitionMetrics;
 
 /**
- * The metrics that Kafka's state machine reports, for all share partitions. Kafka's own keep histograms for each, which
- * are larger than its state.
+ * The metrics that Kafka's state machine reports, shared by all share partitions. Kafka's own metrics keep histograms
+ * for each share partition, which are larger than the partition's state.
  */
 @SuppressWarnings("try") // It is never closed.
 final class LockMetrics extends SharePartitionMetrics {

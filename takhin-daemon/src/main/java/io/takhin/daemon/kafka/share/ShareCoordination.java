@@ -78,7 +78,7 @@ public final class ShareCoordination implements AutoCloseable {
     private static final String THREADS = "takhin-share-";
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** A share partition in the coordinator's maps. */
+    /** Estimated memory for a share partition in the coordinator's maps. */
     private static final int PARTITION_BYTES = 400;
 
     /** A range of records on the heap, relative to its size in a record. */
@@ -176,8 +176,8 @@ public final class ShareCoordination implements AutoCloseable {
     }
 
     /**
-     * Kafka initializes a state with leader epoch 0. In a recovered partition it gets the epoch of the recovery
-     * instead, so that {@link StoredState} does not take it for an earlier one.
+     * Kafka initializes a state with leader epoch 0. In a recovered partition, the state gets the epoch of the recovery
+     * instead, so that {@link StoredState} does not mistake it for a state from before the recovery.
      */
     private CompletableFuture<? extends AbstractResponse> initialize(
             Running now, RequestContext context, InitializeShareGroupStateRequest request) {
@@ -227,7 +227,7 @@ public final class ShareCoordination implements AutoCloseable {
     }
 
     private boolean admits(String group, long bytes, boolean isNew) {
-        // A node without any part of the limit leads no partition, and the coordinator says so itself.
+        // A limit of 0 means that this node leads no partition of the topic. The coordinator reports that error itself.
         boolean allowed = limit.bytesMax() == 0 || limit.allows(bytes, isNew);
         if (!allowed) {
             limit.refused(group);

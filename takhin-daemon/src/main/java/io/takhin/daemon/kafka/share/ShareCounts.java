@@ -21,7 +21,10 @@ public final class ShareCounts {
         EXPIRED,
         /** It was written to a dead-letter topic. */
         DEAD_LETTERED,
-        /** It was given up, but its dead-letter topic is not usable, or its key and value were too large to copy. */
+        /**
+         * Its delivery has ended without success, but the dead-letter topic is not usable, or its key and value were
+         * too large to copy.
+         */
         DEAD_LETTER_FAILED
     }
 

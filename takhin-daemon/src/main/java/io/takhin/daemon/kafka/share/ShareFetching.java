@@ -88,7 +88,7 @@ public final class ShareFetching implements AutoCloseable {
                 new LockMetrics(counts));
     }
 
-    /** Its queue is bounded by the pending requests and writes. */
+    /** Creates the share thread. Its queue is bounded by the pending requests and writes. */
     private static ScheduledExecutorService thread() {
         var thread = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name("takhin-share").factory());

@@ -42,10 +42,15 @@ final class ShareRequests {
 
     private static final long WAIT_MS_MAX = TimeUnit.MINUTES.toMillis(5);
 
-    /** Clients repeat a refused request at once. */
+    /**
+     * The maximum delay before a refusal is sent. The delay is needed because clients repeat a refused request at once.
+     */
     private static final long REFUSAL_DELAY_MS_MAX = 500;
 
-    /** Their ids can be chosen to collide in hash tables. */
+    /**
+     * The maximum number of topics with missing partitions in a session. A client can choose their ids to collide in
+     * hash tables.
+     */
     @Limit(of = "Topics with missing partitions in a share session", value = "the client opens a new session")
     private static final int UNKNOWN_MAX = 200;
 
@@ -115,7 +120,10 @@ final class ShareRequests {
         sessions.disconnected(connectionId);
     }
 
-    /** Only a request that names a missing partition is checked: a client can't choose the ids of deleted topics. */
+    /**
+     * Whether a session would have too many topics with missing partitions. Checked only if the request adds a missing
+     * partition, because a client can't choose the ids of deleted topics.
+     */
     private boolean hasManyUnknown(ShareSession session, List<PartitionId> added) {
         var image = node.backend().metadata();
         Predicate<PartitionId> isMissing = id -> image.topic(id.topicId())

@@ -25,7 +25,10 @@ final class ShareSession {
     private final String group;
     private final String member;
 
-    /** The address that opened the session. Its memory, and the share partitions that it loads, count for it. */
+    /**
+     * The address that opened the session. The memory of the session, and of the share partitions that it loads, is
+     * charged to this address.
+     */
     private final InetAddress address;
 
     private final LedPartitions partitions;
@@ -98,7 +101,7 @@ final class ShareSession {
             var partition = held.get(id);
             if (partition != null && !partition.isCurrent()) {
                 held.remove(id);
-                partition.letGo();
+                partition.releaseHold();
             }
         }
         long bytes = LockMemory.SESSION_BYTES
@@ -131,7 +134,7 @@ final class ShareSession {
         current.ifPresent(LedPartition::hold);
         var previous = current.isPresent() ? held.put(id, current.get()) : held.remove(id);
         if (previous != null) {
-            previous.letGo();
+            previous.releaseHold();
         }
         return current;
     }
@@ -142,7 +145,7 @@ final class ShareSession {
         memory.release(address, countedBytes);
         countedBytes = 0;
         var released = Futures.each(held.values(), partition -> partition.release(member));
-        held.values().forEach(LedPartition::letGo);
+        held.values().forEach(LedPartition::releaseHold);
         held.clear();
         return released;
     }

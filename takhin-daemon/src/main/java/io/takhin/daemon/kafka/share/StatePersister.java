@@ -87,8 +87,9 @@ public record StatePersister(Partitions backend, CoordinatorTopic topic, NodeReq
     }
 
     /**
-     * The group coordinator forgets all partitions of a first assignment if one is refused for lack of memory. Nothing
-     * would ever delete the states of the others.
+     * Deletes the states that were created for a first assignment if any of its partitions was refused for lack of
+     * memory. The group coordinator then forgets all partitions of the assignment, so nothing else would ever delete
+     * these states.
      */
     private CompletableFuture<?> undoIfRefused(
             GroupTopicPartitionData<PartitionStateData> requested, List<TopicData<PartitionErrorData>> results) {
@@ -168,7 +169,7 @@ public record StatePersister(Partitions backend, CoordinatorTopic topic, NodeReq
                         .build());
     }
 
-    /** A state from before a recovery starts at most where the log was continued. */
+    /** Caps the start offset of a state from before a recovery at the offset where the recovery resumed the log. */
     private CompletableFuture<PartitionStateSummaryData> surviving(Uuid topicId, PartitionStateSummaryData state) {
         var id = new PartitionId(TopicIds.id(topicId), state.partition());
         if (state.startOffset() < 0
@@ -189,7 +190,10 @@ public record StatePersister(Partitions backend, CoordinatorTopic topic, NodeReq
                         state.errorMessage()));
     }
 
-    /** The group coordinator would report a state that could not be read as one without a start offset. */
+    /**
+     * Throws if a state could not be read, because the group coordinator would report it as a state without a start
+     * offset.
+     */
     private List<TopicData<PartitionStateSummaryData>> requireKnown(List<TopicData<PartitionStateSummaryData>> all) {
         boolean unknown = all.stream()
                 .flatMap(each -> each.partitions().stream())
@@ -203,7 +207,7 @@ public record StatePersister(Partitions backend, CoordinatorTopic topic, NodeReq
 
     @Override
     public void stop() {
-        // It has no threads.
+        // Nothing to stop: this class has no threads.
     }
 
     /** Sends one request for each partition, {@link #WINDOW} at a time, and collects the results by topic. */

@@ -115,8 +115,8 @@ final class StoredState extends NoOpStatePersister {
     }
 
     /**
-     * A state from before a recovery may call offsets acknowledged that belong to other records now. It starts again,
-     * at the offset of its summary.
+     * Reinitializes a state from before a recovery, at the start offset in its summary. Such a state may mark offsets
+     * as acknowledged that the recovery has reassigned to other records.
      */
     private CompletableFuture<Void> forgetLostRecords(int recoveryEpoch) {
         var parameters = new ReadShareGroupStateSummaryParameters.Builder()
@@ -142,7 +142,10 @@ final class StoredState extends NoOpStatePersister {
         });
     }
 
-    /** The start offset that is known to be stored; the loaded one if the start is left to the config. */
+    /**
+     * The highest start offset that is known to be stored, or the loaded start offset if that is higher. A start offset
+     * chosen by the config may not have been stored.
+     */
     long storedStart() {
         return Math.max(storedStart.get(), Objects.requireNonNull(loaded).startOffset());
     }
@@ -199,7 +202,8 @@ final class StoredState extends NoOpStatePersister {
         return switch (reset.type()) {
             case EARLIEST -> offset(new OffsetQuery.Earliest());
             case LATEST -> offset(latest);
-            // The end is read first, so that no record is appended between a search without result and the end.
+            // Read the end offset first. Otherwise a record that is appended after a search without a result would be
+            // skipped.
             case BY_DURATION ->
                 offset(latest)
                         .thenCompose(end -> offset(new OffsetQuery.AtTime(reset.timestamp()))

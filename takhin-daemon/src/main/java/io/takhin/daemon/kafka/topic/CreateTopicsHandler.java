@@ -38,7 +38,10 @@ public record CreateTopicsHandler(Metadata backend, TopicConfigs configs, Partit
     /** Estimated memory for the configs of a new topic in the response. */
     private static final long TOPIC_BYTES = 4 << 10;
 
-    /** More would fill the queue of the metadata, so that these and other changes would be refused. */
+    /**
+     * The maximum number of concurrent topic creations for a request. More would fill the queue of metadata changes, so
+     * that these and other changes would be refused.
+     */
     private static final int IN_FLIGHT_MAX = 64;
 
     @Override

@@ -108,9 +108,8 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
             return Assignments.refusal(
                     (requested.count() - now) + " new partitions need as many assignments, not " + nodes.size());
         }
-        // As in Kafka, the replication factor must match that of partition 0. If that has no assignment, its replicas
-        // are all
-        // voters, regardless of the requested replication factor.
+        // As in Kafka, the replication factor must match that of partition 0. If partition 0 has no assignment, all
+        // voters are its replicas, regardless of the requested replication factor.
         var first = topic.assigned().of(0);
         return Assignments.problem(
                 nodes, now, first.isEmpty() ? OptionalInt.empty() : OptionalInt.of(first.size()), backend.cluster());

@@ -13,8 +13,8 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
- * Finds the records of a saved topic that read-committed clients would see after a restore. Everything is passed to
- * {@link #add} first. Used by one thread.
+ * Finds the records of a saved topic that read-committed clients would see after a restore. Callers must first pass all
+ * batches to {@link #add}. Used by one thread.
  */
 public final class CommittedBatches {
 

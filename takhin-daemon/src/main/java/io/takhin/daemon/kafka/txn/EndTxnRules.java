@@ -84,8 +84,8 @@ final class EndTxnRules {
                     yield retried(txn, caller, result, freshId, nowMs);
                 }
                 if (txn.preparing()) {
-                    // The end of the next transaction: the client got its epoch before the markers of this one are
-                    // written. Kafka would fence the producer.
+                    // This request ends the next transaction: the client got its new epoch before the markers of the
+                    // current transaction were written. Kafka would fence the producer.
                     yield new Verdict.Refuse(Errors.CONCURRENT_TRANSACTIONS);
                 }
                 yield endEmpty(txn, commit, version, freshId, nowMs);
@@ -108,8 +108,8 @@ final class EndTxnRules {
 
     private static Verdict retried(Txn txn, Caller caller, TransactionResult result, long freshId, long nowMs) {
         if (decided(txn) == result) {
-            // The answer contains the producer's next epoch. The one reserved for fencing has no successor, so that its
-            // transactions could not be distinguished from each other (KAFKA-20090).
+            // The answer contains the producer's next epoch. The epoch reserved for fencing has no successor, so
+            // transactions with that epoch could not be distinguished from each other (KAFKA-20090).
             boolean reserved = txn.producer().epoch() == Short.MAX_VALUE && !txn.preparing();
             if (!reserved) {
                 return repeated(txn);

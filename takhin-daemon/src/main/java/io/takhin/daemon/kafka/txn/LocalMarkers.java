@@ -42,12 +42,13 @@ public final class LocalMarkers implements TxnMarkers {
     private final TransactionGate gate;
     private final GroupCoordinator groups;
     /**
-     * Markers of a producer for a partition are checked and written one by one, so that none misses another's append.
+     * The marker writes in progress. Markers of one producer for one partition are checked and written one at a time,
+     * so that each check sees the previous append.
      */
     private final Map<Key, CompletableFuture<Errors>> inProgress = new ConcurrentHashMap<>();
 
     /**
-     * Creates it.
+     * Creates the marker writer.
      *
      * @param groups handles the markers of consumer offsets
      */
@@ -71,7 +72,8 @@ public final class LocalMarkers implements TxnMarkers {
                 .topic(partition.topic())
                 .filter(topic -> topic.mirror() != null)
                 .isPresent()) {
-            // A producer can add the partition to its transaction, but all its records were refused.
+            // A mirrored partition needs no marker: a producer can add it to a transaction, but all its records are
+            // refused.
             return CompletableFuture.completedFuture(Errors.NONE);
         }
         var result = new CompletableFuture<Errors>();
@@ -80,7 +82,7 @@ public final class LocalMarkers implements TxnMarkers {
         if (running != null) {
             return running.thenCompose(_ -> write(partition, marker));
         }
-        // Always completes, as later requests wait for it.
+        // The result must always complete, because later requests wait for it.
         var _ = CompletableFuture.completedFuture(found.get())
                 .thenCompose(id -> checkAndAppend(partition, id, marker))
                 .exceptionally(TxnErrors::of)

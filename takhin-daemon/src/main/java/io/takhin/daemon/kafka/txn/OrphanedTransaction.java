@@ -9,12 +9,13 @@ import org.apache.kafka.server.common.TransactionVersion;
 
 /**
  * A transaction that is open in a partition, and that its coordinator may never end: a recovery has lost its marker, or
- * the coordinator's record of it. {@link #settlement} decides its outcome from the states in the coordinator's log.
- * Pure.
+ * the coordinator's record of it. {@link #settlement} decides its outcome from the states in the coordinator's log. Has
+ * no side effects.
  *
  * <p>From transaction version 2 on, the epoch identifies a transaction (KIP-890). Older clients use one epoch for many
- * transactions, so theirs is the one that was running when its last batch was appended. That compares the clocks of two
- * nodes. A transaction is committed only if the coordinator has decided that, and is aborted if the log has no outcome.
+ * transactions, so for them the matching transaction is the one that was running at the coordinator when the last batch
+ * was appended. This match compares the clocks of two nodes. A transaction is committed only if the coordinator has
+ * decided that, and is aborted if the log has no outcome.
  *
  * @param producer the id and epoch of its batches
  * @param lastSeenMs when its last batch was appended, in ms since the epoch, by the clock of the partition's leader
@@ -36,7 +37,7 @@ record OrphanedTransaction(TopicPartition partition, Writer producer, long lastS
      * Whether a state in the coordinator's log may describe this transaction. A completed state has no partitions; it
      * is all that remains of a transaction after compaction.
      */
-    boolean mayBe(Txn state) {
+    boolean mayMatch(Txn state) {
         boolean bumped =
                 state.state() != TransactionState.ONGOING && state.version().supportsEpochBump();
         return state.producer().id() == producer.producerId()
@@ -58,11 +59,11 @@ record OrphanedTransaction(TopicPartition partition, Writer producer, long lastS
     /**
      * Returns the marker to write; empty if the coordinator is still going to write one.
      *
-     * @param decision the decided state that {@link #mayBe} this transaction and is nearest to it in time, if any
+     * @param decision the decided state that {@link #mayMatch} this transaction and is nearest to it in time, if any
      * @param newest the newest state of the producer, if the coordinator has one
      */
     Optional<Settlement> settlement(Optional<Txn> decision, Optional<Txn> newest) {
-        var running = newest.filter(state -> !isComplete(state) && mayBe(state));
+        var running = newest.filter(state -> !isComplete(state) && mayMatch(state));
         var earlier = decision.filter(state -> !running.equals(decision) && isPlausible(state));
         // In a partition that has lost nothing, every earlier transaction has its marker.
         if (running.isPresent()
@@ -76,7 +77,8 @@ record OrphanedTransaction(TopicPartition partition, Writer producer, long lastS
 
     private boolean isPlausible(Txn decision) {
         boolean committed = decided(decision).result() == TransactionResult.COMMIT;
-        // An abort after a timeout increments the epoch for older clients too, so only a commit is identified by it.
+        // An abort after a timeout increments the epoch for older clients too, so the epoch identifies only a committed
+        // transaction.
         return (committed && decision.version().supportsEpochBump())
                 || distanceMs(decision) <= (inDoubt ? CLOCK_SKEW_MS_MAX : 0);
     }

@@ -19,7 +19,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Turns a saved topic into appends that keep its offsets, with the markers that a restore of the cluster would add.
- * Everything is passed to {@link #survey} first, then the topic's batches to {@link #copy}. Used by one thread.
+ * Callers first pass all batches to {@link #survey}, and then pass the topic's batches to {@link #copy}. Used by one
+ * thread.
  */
 public final class RestoredTopic {
 
@@ -29,9 +30,10 @@ public final class RestoredTopic {
     @FunctionalInterface
     public interface Target {
         /**
-         * Takes the content of {@link MirroredBatches}.
+         * Appends {@code content}, which is a serialized {@link MirroredBatches}.
          *
-         * @param confirmation an append without records that the partition accepts only if it has {@code content}
+         * @param confirmation an append without records that the partition accepts only if it already contains
+         *     {@code content}
          */
         void append(int partition, ByteBuffer content, ByteBuffer confirmation) throws IOException;
     }
@@ -42,7 +44,10 @@ public final class RestoredTopic {
     private final Map<Integer, Long> ends = new HashMap<>();
     private long records;
 
-    /** {@code offsets} has the start and the end of each partition, by the time of {@link #finish}. */
+    /**
+     * Creates the converter. {@code offsets} must return the start and end offsets of each partition by the time
+     * {@link #finish} is called.
+     */
     public RestoredTopic(TopicDefinition topic, Function<PartitionId, StoredPartition> offsets) {
         this.topic = topic;
         this.offsets = offsets;

@@ -93,7 +93,7 @@ public final class RestoredTransactions {
                                 txn -> states.put(txn.id(), new State(partition, txn)),
                                 () -> states.remove(TxnRecords.id(read)));
             } catch (RuntimeException e) {
-                // The coordinator skips a record that it can't read as well, and the health reports it.
+                // Skip the unreadable record. The coordinator skips it as well, and the health check reports it.
             }
         }
     }

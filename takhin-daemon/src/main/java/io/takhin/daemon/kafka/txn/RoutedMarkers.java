@@ -56,7 +56,10 @@ public record RoutedMarkers(Partitions backend, TxnMarkers local, Remote remote)
         return written.thenApply(error -> ignoreObsolete(error, partition, marker));
     }
 
-    /** NONE if the partition was deleted. This node may only lack the latest metadata, for instance after a start. */
+    /**
+     * Returns NONE if the partition was deleted, otherwise a retriable error. Reads the latest metadata, because this
+     * node's copy may be stale, for instance after a start.
+     */
     private CompletableFuture<Errors> confirmDeleted(TopicPartition partition) {
         return backend.topic(partition.topic(), METADATA_TIMEOUT).thenApply(current -> switch (current) {
             case Outcome.Done<TopicState>(var topic) ->

@@ -115,7 +115,7 @@ public final class TransactionGate implements StateLogs.TransactionCheck {
             check.waiting.add(pending);
         }
         if (mustAsk) {
-            // Always completes, as later appends wait for the same answer.
+            // The check must always complete, because later appends wait for the same answer.
             var _ = CompletableFuture.completedFuture(partition)
                     .thenCompose(_ -> participation.of(partition, id, writer, adds))
                     .completeOnTimeout(

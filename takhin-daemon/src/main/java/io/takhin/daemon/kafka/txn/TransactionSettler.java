@@ -59,7 +59,7 @@ public final class TransactionSettler implements AutoCloseable {
     private record Open(Key key, ActiveProducer producer, TxnHistory history) {}
 
     /**
-     * Creates it; {@link #start} must be called before it is used.
+     * Creates the settler; {@link #start} must be called before it is used.
      *
      * @param topic the topic of the transaction coordinator
      */
@@ -69,7 +69,10 @@ public final class TransactionSettler implements AutoCloseable {
         this.topic = topic;
     }
 
-    /** Sets the writer of markers on this node. Returns the one that all others must use, which settles first. */
+    /**
+     * Sets the marker writer of this node. Returns a wrapper that all other code must use: it settles a transaction
+     * that is in doubt before it writes a marker.
+     */
     public TxnMarkers start(TxnMarkers local) {
         markers = local;
         return (partition, marker) ->
@@ -178,7 +181,7 @@ public final class TransactionSettler implements AutoCloseable {
     }
 
     private Open observed(Key key, ActiveProducer producer) {
-        // The log has only the timestamp of the last batch, which the client chooses.
+        // Prefer the leader's time: the log has only the timestamp of the last batch, which the client chooses.
         long lastSeenMs = backend.producer(key.partition, key.producerId)
                 .map(ProducerState::lastSeenMs)
                 .orElse(producer.lastTimestampMs());
@@ -195,7 +198,8 @@ public final class TransactionSettler implements AutoCloseable {
         for (var shard : topic.state().stream().flatMap(TopicState::partitions).toList()) {
             var found = new HashSet<Long>();
             try {
-                // A state with the next id of a producer shows that the transactions of the previous one are complete.
+                // Match the previous producer id too: a state with a producer's next id shows that the transactions of
+                // its previous id are complete.
                 reader.read(
                         shard,
                         state -> Stream.of(

@@ -167,7 +167,8 @@ record TxnChangeHandlers(
     private static Reply done(EndTxnRequest request, Txn txn) {
         var data = new EndTxnResponseData();
         if (TransactionVersion.transactionVersionForEndTxn(request).supportsEpochBump()) {
-            // If the producer id is exhausted, these are the values after the markers are written.
+            // Answer with the producer id and epoch that apply after the markers are written. They differ from the
+            // current values if the epochs of the producer id are exhausted.
             var next =
                     txn.preparing() ? TxnMachine.completed(txn, txn.updatedMs()).producer() : txn.producer();
             data.setProducerId(next.id()).setProducerEpoch(next.epoch());

@@ -42,7 +42,7 @@ final class TxnCompleter implements AutoCloseable {
     private volatile @Nullable TxnMarkers markers;
 
     /**
-     * Creates it; {@link #start} must be called before {@link #begin}.
+     * Creates the completer; {@link #start} must be called before {@link #begin}.
      *
      * @param epochs the leader epoch of a shard; empty if this node doesn't lead it
      * @param completion records in a shard that all markers of a transaction are written
@@ -61,7 +61,8 @@ final class TxnCompleter implements AutoCloseable {
     /**
      * A transaction to complete.
      *
-     * @param leaderEpoch the shard's. In a later one, another coordinator may have completed the transaction meanwhile.
+     * @param leaderEpoch the shard's leader epoch. In a later epoch, another coordinator may have completed the
+     *     transaction meanwhile.
      */
     private record Decision(TopicPartition shard, int leaderEpoch, Txn txn) {}
 

@@ -100,7 +100,7 @@ public final class TxnCoordinator implements AutoCloseable {
 
     /** Assigns the next producer id and epoch to a transactional id. */
     CompletableFuture<Answer> init(String id, int timeoutMs, Caller caller, Client client) {
-        // A known id is only replaced.
+        // For a known transactional id, the request only replaces state, so it counts as an update.
         return parts.sizes.admit(
                 new Growth(id, TxnMemory.ofId(id), () -> true, Optional.of(client)),
                 () -> retryAfterCompletion(
@@ -223,7 +223,7 @@ public final class TxnCoordinator implements AutoCloseable {
                 return CompletableFuture.completedFuture(answer);
             }
             var completed = completer.next(id);
-            // It may have completed before the call of next().
+            // Retry at once, because the transaction may have completed before the call of next().
             return request.get()
                     .thenCompose(second -> second.error() == Errors.CONCURRENT_TRANSACTIONS
                             ? whenCompleted(completed, second, request)

@@ -18,12 +18,13 @@ final class TxnHistory {
 
     /** Adds the next state of the producer's transactional id, in the order of the log. */
     void add(Txn state) {
-        // The state before a completed one has the same outcome, and also the partitions.
+        // Prefer the prepared state to the completed state that follows it: it has the same outcome, and also lists the
+        // partitions.
         boolean repeats = newest != null && newest.preparing() && OrphanedTransaction.isComplete(state);
         newest = state;
         if (!repeats
                 && state.state() != TransactionState.ONGOING
-                && orphan.mayBe(state)
+                && orphan.mayMatch(state)
                 && (decision == null || orphan.distanceMs(state) < orphan.distanceMs(decision))) {
             decision = state;
         }

@@ -119,7 +119,7 @@ final class TxnMachine {
 
     /**
      * Aborts an open transaction on behalf of the coordinator, with an epoch that fences its producer. The producer can
-     * still get the new epoch by InitProducerId, unless another one was faster.
+     * still get the new epoch by InitProducerId, unless another producer has called InitProducerId first.
      */
     static Txn fenced(Txn txn, long nowMs) {
         return txn.with(PREPARE_ABORT, txn.producer().bumped(true), nowMs).withVersion(TransactionVersion.TV_2);

@@ -8,13 +8,16 @@ import org.apache.kafka.common.TopicPartition;
 /** The memory that the transaction coordinator needs for the state in its records, as measured. */
 final class TxnMemory implements RecordMemory {
 
-    /** A transactional id without partitions, and what its record has besides the partitions. */
+    /** Estimated memory for a transactional id without partitions, including the other fields of its record. */
     private static final int ID_BYTES = 300;
 
-    /** The value of a record without partitions. */
+    /** The size of a record's value without partitions. */
     private static final int EMPTY_VALUE_BYTES = 60;
 
-    /** A partition takes 4 bytes in a record, but an object in a set on the heap. */
+    /**
+     * The heap size of partitions relative to their size in a record. A partition takes 4 bytes in a record, but on the
+     * heap it is an object in a set.
+     */
     private static final int PARTITION_FACTOR = 25;
 
     /** What a new transactional id needs, at most. */

@@ -123,7 +123,10 @@ final class TxnRuntime implements LeadershipWatcher.Shards {
                 .build();
     }
 
-    /** Lets idle workers sleep. Kafka's wake up every 300 ms for a metric; events and a shutdown signal them anyway. */
+    /**
+     * Lets idle workers sleep. By default, Kafka's workers wake up every 300 ms for a metric. Events and a shutdown
+     * still wake them.
+     */
     private static final class Events extends EventAccumulator<TopicPartition, CoordinatorEvent> {
         @Override
         public @Nullable CoordinatorEvent poll(long timeout, TimeUnit unit) {

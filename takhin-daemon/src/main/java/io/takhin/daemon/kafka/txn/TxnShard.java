@@ -35,8 +35,8 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
     private static final int EXPIRED_PER_RUN_MAX = 1_000;
 
     /**
-     * The first check for unused ids after loading. With the full interval, there would be none if leaders changed more
-     * often.
+     * The maximum delay of the first check for unused ids after loading. With the full interval, the check would never
+     * run if leaders changed more often than that.
      */
     private static final long FIRST_EXPIRATION_MS = 30_000;
 
@@ -96,8 +96,8 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
     }
 
     /**
-     * Aborts a transaction that was open during a recovery, which may have lost some of its records. A recovery that a
-     * wrong clock has dated to the future does not count.
+     * Handles EndTxn. Aborts instead of committing a transaction that was open during a recovery, because the recovery
+     * may have discarded some of its records. Ignores a recovery time in the future, which comes from a wrong clock.
      */
     CoordinatorResult<Answer, CoordinatorRecord> end(
             String id,

@@ -34,7 +34,7 @@ public interface ConsumerGroupAdmin {
     /** Commits offsets for a consumer group without members, all or none; durable on completion. */
     CompletableFuture<Outcome<Boolean>> commit(String name, List<Committed> offsets, Duration timeout);
 
-    /** Where a share group is in the partitions that it has been assigned (KIP-932); empty for other groups. */
+    /** The positions of a share group in the partitions that it has been assigned (KIP-932); empty for other groups. */
     CompletableFuture<Outcome<List<ShareOffset>>> shareOffsets(String name, Duration timeout);
 
     /**
@@ -80,7 +80,7 @@ public interface ConsumerGroupAdmin {
     record Member(String id, Optional<String> instance, String client, String host, List<NamedPartition> assigned) {}
 
     /**
-     * Where a share group is in a partition.
+     * The position of a share group in a partition.
      *
      * @param start the first offset whose delivery is not complete; null before anything was stored
      * @param lag the number of offsets from there on whose delivery is not complete; null without a start

@@ -13,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a consumer group is in a partition. This is the one definition of lag, for commands, metrics and the web UI: a
- * consumer group lags in every partition of each topic in which it has an assignment or a committed offset, by the
- * offsets from {@link #firstUnread} to the high watermark. If {@link io.takhin.daemon.port.log.UnreadRecords} finds no
- * record for consumers among them, the lag is 0. A share group counts from its start offset, without the later records
- * whose delivery is complete.
+ * The position of a consumer group in a partition. This is the one definition of lag, for commands, metrics and the web
+ * UI: a consumer group lags in every partition of each topic in which it has an assignment or a committed offset, by
+ * the offsets from {@link #firstUnread} to the high watermark. If {@link io.takhin.daemon.port.log.UnreadRecords} finds
+ * no record for consumers among them, the lag is 0. A share group counts from its start offset, without the later
+ * records whose delivery is complete.
  *
  * @param committed its committed offset, null for none
  * @param member the id of the member that the partition is assigned to, null for none
@@ -67,7 +67,8 @@ public record ConsumerPosition(
                 positions.put(partition, new ConsumerPosition(known.committed, member.id(), known.pending));
             }
         }
-        // Otherwise the lag would vanish when a consumer exits before its first commit in a partition.
+        // Adds the other partitions of these topics. Otherwise the lag would vanish when a consumer exits before its
+        // first commit in a partition.
         positions.keySet().stream().map(NamedPartition::topic).distinct().toList().stream()
                 .flatMap(name -> image.topic(name).stream())
                 .forEach(topic -> topic.partitions()

@@ -93,7 +93,7 @@ public final class ClientAppends {
                 boolean durable,
                 boolean leaderOnly,
                 @Nullable Transaction transaction) {
-            // It may have got more partitions since.
+            // The topic may have gained partitions since this object was created.
             int count = state.metadata().topic(topic.id()).orElse(topic).partitionCount();
             if (partition < 0 || partition >= count) {
                 return refuse(Reason.UNKNOWN_PARTITION, "topic " + topic.name() + " has no partition " + partition);
@@ -117,7 +117,10 @@ public final class ClientAppends {
             return CompletableFuture.completedFuture(Outcome.reject(reason, message));
         }
 
-        /** Ends at an incomplete batch, for which the backend refuses the whole request. */
+        /**
+         * Whether any batch is transactional. The search ends at an incomplete batch, for which the backend refuses the
+         * whole request.
+         */
         private static boolean anyTransactional(ByteBuffer batches) {
             for (int at = batches.position(); batches.limit() - at >= BatchFormat.RECORDS; ) {
                 if ((batches.getShort(at + BatchFormat.ATTRIBUTES) & BatchFormat.TRANSACTIONAL) != 0) {

@@ -5,14 +5,14 @@ import io.takhin.daemon.core.replica.OffsetRange;
 import java.util.List;
 
 /**
- * What the salvage of a damaged log gives up.
+ * What the salvage of a damaged log discards.
  *
- * @param lostOffsets the number of offsets that are given up; in a compacted log, not all of them had a record
- * @param lost those offsets in ascending order, in at most {@link #RANGES_MAX} ranges; the last one spans all further
- *     ones
+ * @param lostOffsets the number of offsets that are discarded; in a compacted log, not all of them had a record
+ * @param lost those offsets in ascending order, in at most {@link #RANGES_MAX} ranges; the last range spans all further
+ *     lost offsets
  * @param unverifiedOffsets the number of offsets whose batches are kept because of their own CRC, although no manifest
  *     confirms that they belong there
- * @param lostTransactions the number of transactions whose records are given up because their outcome is lost
+ * @param lostTransactions the number of transactions whose records are discarded because their outcome is lost
  * @param revivedBefore keys that were deleted before this offset may have a value again, see {@link Expirations}; 0 if
  *     none
  */
@@ -30,7 +30,7 @@ public record LogLoss(
         lost = List.copyOf(lost);
     }
 
-    /** Whether whoever has accepted another loss has accepted this one too. */
+    /** Whether this loss is contained in an accepted loss, so that it needs no further consent. */
     public boolean isWithin(LogLoss accepted) {
         return lostOffsets <= accepted.lostOffsets
                 && unverifiedOffsets <= accepted.unverifiedOffsets

@@ -25,7 +25,10 @@ public record MirrorAppends(RecordBatches records) {
         return records.append(partition, new AppendRequest(batches.toBytes(), AppendOrigin.MIRROR, true, true));
     }
 
-    /** The same for the content of an append that a client has sent to any node, for a topic that it restores. */
+    /**
+     * Appends to a topic that a client restores from a backup. The client may have sent the encoded
+     * {@code MirroredBatches} to any node; otherwise this works like {@code append}.
+     */
     public CompletableFuture<Outcome<Appended>> restore(PartitionId partition, ByteBuffer content) {
         ByteBuffer copy;
         try {

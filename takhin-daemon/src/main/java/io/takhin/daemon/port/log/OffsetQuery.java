@@ -25,8 +25,8 @@ public sealed interface OffsetQuery {
     record MaxTimestamp(Isolation isolation) implements OffsetQuery {}
 
     /**
-     * The offset after the last record written by leaders up to this epoch. The result has the highest epoch up to it
-     * that wrote records (KIP-101). No match for an epoch before the log's first or after its newest.
+     * The offset after the last record written by leaders up to this epoch. The result has the highest epoch that wrote
+     * records and is not above this one (KIP-101). No match for an epoch before the log's first or after its newest.
      */
     record EndOfEpoch(int leaderEpoch) implements OffsetQuery {}
 }

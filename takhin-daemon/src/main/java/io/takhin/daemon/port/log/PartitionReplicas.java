@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leader the leader's node id, if known
  * @param replicas the nodes with a replica
- * @param offline those of them whose log has failed; they are not in sync
+ * @param offline the replicas whose log has failed; they are not in sync
  */
 public record PartitionReplicas(
         OptionalInt leader, int leaderEpoch, List<Integer> replicas, List<Integer> inSync, List<Integer> offline) {
@@ -28,12 +28,15 @@ public record PartitionReplicas(
         this(leader, leaderEpoch, replicas, inSync, List.of());
     }
 
-    /** The part of a partition's status that this record has. */
+    /** Extracts the leader and the replicas from a partition's status. */
     public static PartitionReplicas of(PartitionStatus status) {
         return new PartitionReplicas(status.leader(), status.leaderEpoch(), status.replicas(), status.inSync());
     }
 
-    /** The replicas in the order for clients: that of a reassignment, or else that of the topic's assignment. */
+    /**
+     * A copy with the replicas in the order that clients see: the order of the reassignment, or else of the topic's
+     * assignment.
+     */
     public PartitionReplicas reported(TopicState topic, int partition, @Nullable DataGroupPlacement placement) {
         var named = placement != null && placement.reassignment() != null
                 ? placement.ordered(replicas)

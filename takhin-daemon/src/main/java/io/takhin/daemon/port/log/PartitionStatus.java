@@ -6,7 +6,8 @@ import java.util.OptionalInt;
 /**
  * The state of a partition on this node.
  *
- * @param leader the leader's node id, if known; this node's only once it has everything that was acknowledged before
+ * @param leader the leader's node id, if known; this node reports itself as the leader only once it has everything that
+ *     was acknowledged before
  * @param replicas the nodes with a replica
  * @param highWatermark the offset after the last committed record
  * @param lastStableOffset the limit for read-committed readers

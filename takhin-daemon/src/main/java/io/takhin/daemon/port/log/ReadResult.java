@@ -10,7 +10,7 @@ import java.util.List;
  * @param highWatermark the offset after the last committed record
  * @param lastStableOffset the first offset of an open transaction, otherwise the high watermark
  * @param aborted the aborted transactions among the records, for read-committed readers
- * @param expirations what the log lacked when it had these batches
+ * @param expirations the tombstones and transaction markers that the log no longer had when these batches were read
  */
 public record ReadResult(
         RecordSlice records,

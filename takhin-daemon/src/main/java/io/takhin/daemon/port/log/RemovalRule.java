@@ -5,8 +5,8 @@ import io.takhin.common.model.TopicId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the records that a node removes because other nodes have them may leave its disk. Thread-safe; does not
- * block.
+ * Decides when a node may delete from disk the records that it has removed because other nodes have them. Thread-safe;
+ * does not block.
  */
 public interface RemovalRule {
 
@@ -17,16 +17,16 @@ public interface RemovalRule {
     enum Need {
         /** Other replicas are in service, or the partition is deleted. */
         SPARE,
-        /** The other replicas may be lost. The records stay while that lasts. */
-        IN_DOUBT,
-        /** A recovery has not been acknowledged. The records stay while that lasts, and for at least a day. */
+        /** The other replicas may be lost. The records are kept as long as that is uncertain. */
+        MAY_BE_LAST_COPY,
+        /** A recovery has not been acknowledged. The records are kept until it is, and for at least a day. */
         KEPT
     }
 
     /** The present need for the removed records of a partition, or of unknown partitions if it is null. */
     Need of(@Nullable PartitionId partition);
 
-    /** Whether a topic may still exist. Otherwise its deletion keeps nothing. */
+    /** Whether a topic may still exist. If it does not, its logs are deleted without keeping a copy. */
     boolean mayExist(TopicId topic);
 
     /** The rule with the same need for all records. */

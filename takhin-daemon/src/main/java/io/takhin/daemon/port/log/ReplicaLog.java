@@ -34,7 +34,8 @@ public interface ReplicaLog extends PartitionLog {
     void appendCommitted(ByteBuffer stamped) throws IOException;
 
     /**
-     * Like {@link #appendCommitted}, for the batches of another replica. Without any, it prepares a {@link #skipTo}.
+     * Like {@link #appendCommitted}, for the batches of another replica. A call without batches prepares a
+     * {@link #skipTo}.
      *
      * @throws MissedDeletionsException if they must not follow this log's records; nothing is changed then
      */
@@ -78,7 +79,10 @@ public interface ReplicaLog extends PartitionLog {
     /** Whether the topic's cleanup.policy includes compact. */
     boolean isCompacted();
 
-    /** What a copy of this log lacks. Nothing more expires for a while after each call, so that the copy can end. */
+    /**
+     * Returns the tombstones and transaction markers that a copy of this log would lack. No more of them expire for a
+     * while after each call, so that the copy can finish.
+     */
     default Expirations holdExpirations() throws IOException {
         return Expirations.NONE;
     }
@@ -106,12 +110,12 @@ public interface ReplicaLog extends PartitionLog {
         return Optional.empty();
     }
 
-    /** Whether the log has batches at offsets that were given up, as far as they are readable. */
+    /** Whether the readable part of the log has batches at offsets that a recovery has discarded. */
     default boolean has(LostOffsets lost) throws IOException {
         return false;
     }
 
-    /** Reads the records that the log has now, until {@link #damage} is known, and returns that. Thread-safe. */
+    /** Reads the log's current records until it finds damage, and returns {@link #damage}. Thread-safe. */
     default Optional<String> findDamage() throws IOException {
         long end = highWatermark();
         for (long next = startOffset(); next < end && damage().isEmpty(); next = Math.max(next, startOffset())) {

@@ -37,7 +37,10 @@ public interface ReplicaStore extends LogStore {
     Map<PartitionId, Exception> openAll(
             Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress) throws IOException;
 
-    /** The directories with records of some partitions, which are given with their topics; also those in the trash. */
+    /**
+     * The directories that hold records of the given partitions, including directories in the trash. The argument maps
+     * each partition to its topic.
+     */
     Map<PartitionId, List<Path>> directories(Map<PartitionId, TopicState> partitions);
 
     /** The partitions of a topic that have files, even if no log was opened for them, or they were added later. */
@@ -47,8 +50,8 @@ public interface ReplicaStore extends LogStore {
     void removeStrays(Collection<TopicId> known) throws IOException;
 
     /**
-     * Adds those of these logs that the store does not have, discarding older files on disk, and applies the topic's
-     * configs to all of them.
+     * Adds the logs of these partitions that the store does not have yet, discarding older files on disk. Applies the
+     * topic's configs to the logs of all these partitions.
      */
     Map<PartitionId, Exception> place(TopicState topic, Collection<PartitionId> partitions);
 
@@ -80,10 +83,10 @@ public interface ReplicaStore extends LogStore {
     /** Provides records of another replica. */
     @FunctionalInterface
     interface Batches {
-        /** Complete batches, of which the first one is the first to end after this offset. */
+        /** Returns complete batches, starting with the first batch that ends after this offset. */
         CopiedBatches from(long offset) throws IOException;
 
-        /** The same with the {@link ReplicaStore#unverifiedBatches}, which only a salvage uses. */
+        /** Like {@code from}, but includes the {@link ReplicaStore#unverifiedBatches}, which only a salvage uses. */
         default ByteBuffer unverifiedFrom(long offset) throws IOException {
             return ByteBuffer.allocate(0);
         }
@@ -127,7 +130,7 @@ public interface ReplicaStore extends LogStore {
      *
      * @throws DamagedLogException if other records are damaged; nothing is changed then
      */
-    default void giveUp(PartitionId partition, LostOffsets lost) throws IOException {}
+    default void discard(PartitionId partition, LostOffsets lost) throws IOException {}
 
     /** A salvage that accepts any loss. */
     default LogLoss salvage(
@@ -137,8 +140,9 @@ public interface ReplicaStore extends LogStore {
     }
 
     /**
-     * Reads the first valid batches that end after an offset from the files of a log, which may be damaged and closed:
-     * one, and otherwise at most {@code bytesMax} bytes. Empty if there is none. May scan a whole segment.
+     * Reads the first valid batches that end after an offset from the files of a log, which may be damaged and closed.
+     * Returns at most {@code bytesMax} bytes, but at least one batch; empty if there is no such batch. May scan a whole
+     * segment.
      */
     default CopiedBatches validBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
         return new CopiedBatches(ByteBuffer.allocate(0), Expirations.NONE);
@@ -152,7 +156,10 @@ public interface ReplicaStore extends LogStore {
     /** Handles damage that a read or a background check has found. */
     @FunctionalInterface
     interface DamageHandler {
-        /** Returns whether the log is repaired; otherwise an operator has to repair it. Must not block. */
+        /**
+         * Returns whether the log will be repaired automatically; otherwise an operator has to repair it. Must not
+         * block.
+         */
         boolean repairs(PartitionId partition, IOException damage);
     }
 
@@ -161,7 +168,7 @@ public interface ReplicaStore extends LogStore {
         // Stores in memory are never damaged.
     }
 
-    /** The partitions whose logs are open. All others rest, and are flushed already. */
+    /** The partitions whose logs are open. All other logs are closed and already flushed. */
     Collection<PartitionId> openPartitions();
 
     /** Flushes the logs of these partitions; ignores those that this node does not have. */
@@ -181,16 +188,17 @@ public interface ReplicaStore extends LogStore {
     }
 
     /**
-     * Sets whether the logs and ends of logs that are removed within the next day are kept for an operator, for a day.
+     * Sets whether logs that are removed and log tails that are truncated within the next day are kept for a day, for
+     * an operator.
      */
     void keepTruncated(boolean keep);
 
     /**
-     * Notes that logs may end with records that were copied from a node that no longer answers, and that no Raft log
-     * here has.
+     * Notes that a copy from a node that no longer answers was interrupted. Logs may then end with copied records that
+     * no Raft log on this node has.
      */
     void copyInterrupted() throws IOException;
 
-    /** Sets when removed logs and ends of logs may leave the disk. */
+    /** Sets the rule for when removed logs and truncated log tails may be deleted from disk. */
     void follow(RemovalRule rule);
 }

@@ -54,7 +54,7 @@ public record SalvageRequest(TopicState topic, PartitionId partition, boolean dr
         return topic.name() + "-" + partition.partition();
     }
 
-    /** Refuses the request with CONFLICT if it has not accepted a loss. */
+    /** Refuses the request with CONFLICT if the loss exceeds what the request has accepted. */
     public void requireAccepted(LogLoss loss) {
         if (!loss.isWithin(accepted)) {
             throw TakhinException.of(ErrorCode.CONFLICT, "partition " + name() + " would lose more than was accepted")

@@ -34,7 +34,7 @@ public interface TopicConfigRules {
     /** All configs of a topic with its own {@code configs}, by name, with defaults and the source of each. */
     List<ConfigEntry> effective(Map<String, String> configs);
 
-    /** The defaults of this node as if none were set for the whole cluster. */
+    /** This node's topic defaults, ignoring the defaults that are set for the whole cluster. */
     default List<ConfigEntry> ownDefaults() {
         return effective(Map.of());
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class UnreadRecords {
 
-    /** From this number of offsets on, there is assumed to be a record. */
+    /** A range with more than this many offsets is assumed to have a record. */
     private static final int OFFSETS_MAX = 10_000;
 
     private static final int READ_BYTES = 64 << 10;
@@ -39,7 +39,8 @@ public final class UnreadRecords {
                 .thenCompose(outcome -> {
                     long next =
                             outcome instanceof Outcome.Done<ReadResult>(var result) ? invisibleEnd(result, from) : from;
-                    // Nothing is visible yet of a transaction that is still open.
+                    // A read that makes no progress counts as finding records: an open transaction has records, but
+                    // none is visible yet.
                     return next == from ? CompletableFuture.completedFuture(true) : any(backend, partition, next, end);
                 });
     }

@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * The sender of a request.
  *
- * @param principal Kafka's name of it: {@code User:NAME}
+ * @param principal the sender's Kafka principal: {@code User:NAME}
  * @param address the client's address
  * @param superuser whether it has all permissions because of its connection, such as the node's UNIX socket
  * @param groups the names of its groups at the identity provider

@@ -26,7 +26,10 @@ final class FailedLogins {
             value = "further ones wait up to 5 s, but are not refused")
     private static final int USER_INTERVAL_MS = 500;
 
-    /** Clients with the right password may share an address with some that retry a wrong one, as behind NAT. */
+    /**
+     * The wait for a user is short, because clients with the right password may share an address with clients that
+     * retry a wrong password, as behind NAT.
+     */
     private static final long USER_WAIT_MAX_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int ADDRESS_FAILURES = 100;
@@ -63,7 +66,7 @@ final class FailedLogins {
         this.nanoTime = nanoTime;
     }
 
-    /** How long a login has to wait; empty if it would be too long. */
+    /** Reserves a time for a login, and returns how long it has to wait; empty if the wait would be too long. */
     synchronized Optional<Duration> reserve(InetAddress address, String user) {
         long now = nanoTime.getAsLong();
         var ofUser = new Key(text(address), user);

@@ -14,7 +14,8 @@ import java.util.concurrent.CompletableFuture;
 public interface IdentityProvider {
 
     /**
-     * Verifies a token from a client. If no known key has signed it, that takes until the keys were requested again.
+     * Verifies a token from a client. If no known key has signed it, the result waits until the provider's keys have
+     * been requested again.
      */
     CompletableFuture<ProviderUser> verify(String token);
 
@@ -28,8 +29,8 @@ public interface IdentityProvider {
     CompletableFuture<String> redeem(OidcLogin.Request request);
 
     /**
-     * Why members of a group may not be recognized, by the settings or by the tokens so far; empty if nothing suggests
-     * that.
+     * Why members of a provider's group may not be recognized, judging by the settings and the tokens seen so far;
+     * empty if nothing suggests a problem.
      */
     Optional<String> unrecognized(String group);
 }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * Finds ACLs that can't have their apparent effect. They are valid in Kafka, and may precede a change of the
  * configuration, so they are reported and not refused.
  *
- * @param provider that of this node
+ * @param provider the identity provider of this node
  */
 public record IneffectiveAcls(SecurityState state, Optional<IdentityProvider> provider) {
 
@@ -22,7 +22,7 @@ public record IneffectiveAcls(SecurityState state, Optional<IdentityProvider> pr
 
     private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._*-]+");
 
-    /** Commas in a name that is neither the subject of a certificate nor from the identity provider. */
+    /** Matches a user name with commas that is neither the subject of a certificate nor from the identity provider. */
     private static final Pattern USER_LIST = Pattern.compile(Acl.USER + "(?!" + Acl.PROVIDER_PREFIX + ")[^=,]*,[^=]*");
 
     /** A line for each of these entries that has no effect. */
@@ -41,7 +41,7 @@ public record IneffectiveAcls(SecurityState state, Optional<IdentityProvider> pr
                 .toList();
     }
 
-    /** What the health says about the {@link #candidates}; empty if all can have their effect. */
+    /** The health problem that reports the {@link #candidates}; empty if all of them can take effect. */
     public Optional<String> problem(List<Acl> candidates) {
         var all = among(candidates);
         return all.stream()

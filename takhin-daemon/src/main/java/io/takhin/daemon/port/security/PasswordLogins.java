@@ -23,7 +23,7 @@ public final class PasswordLogins {
     private final PasswordKeys keys;
     private final FailedLogins failures = new FailedLogins(System::nanoTime);
 
-    /** The last check of each address with one in progress. */
+    /** The most recently queued password check of each address that has a check in progress. */
     private final Map<InetAddress, CompletableFuture<Boolean>> last = new ConcurrentHashMap<>();
 
     /** Compares passwords with {@code keys}. */
@@ -47,7 +47,7 @@ public final class PasswordLogins {
             String password,
             Function<PasswordKeys, CompletableFuture<Boolean>> comparison) {
         if (user.length() > SecurityState.NAME_CHARS_MAX || password.length() > PasswordKeys.CHARS_MAX) {
-            // Neither can exist, so that nothing needs to be hashed or remembered.
+            // No user name or password can be this long, so nothing needs to be hashed or remembered.
             return CompletableFuture.completedFuture(false);
         }
         return turn(address, user)

@@ -7,7 +7,7 @@ import java.util.Set;
  *
  * @param name the user's name, which begins with {@link io.takhin.common.security.Acl#PROVIDER_PREFIX}
  * @param groups the names of the user's groups at the provider
- * @param groupsInText whether their claim is a string rather than an array
+ * @param groupsInText whether the groups claim is a string rather than an array
  * @param expiresAtMs expiry time of the token, in ms since the epoch
  * @param key the thumbprint of the key that signed the token (RFC 7638)
  */

@@ -7,7 +7,8 @@ package io.takhin.daemon.port.security;
 public interface Quotas {
 
     /**
-     * The client id of all clients of the admin port; {@code takhin consume --group} has the same at the Kafka port.
+     * The client id of all clients of the admin port. {@code takhin consume --group} uses the same id at the Kafka
+     * port.
      */
     String CLIENT_ID = "takhin";
 

@@ -34,7 +34,7 @@ public record TokenText(String id, String secret) {
                 Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
     }
 
-    /** Whether a bearer token claims to be one of the cluster, not of an identity provider. */
+    /** Whether a bearer token claims to be issued by the cluster rather than by an identity provider. */
     public static boolean isOwn(String text) {
         return text.startsWith(PREFIX);
     }

@@ -224,7 +224,8 @@ record JwtRules(OidcConfig config) {
                 .boxed()
                 .flatMap(at -> switch (object.get(path.substring(0, at))) {
                     case Map<?, ?> inner -> values(inner, path.substring(at + 1));
-                    // A path does not lead through an array of objects. Callers refuse that as a value.
+                    // A path can't lead through an array of objects. The array is returned as the value, which callers
+                    // refuse.
                     case List<?> list ->
                         list.stream().anyMatch(Map.class::isInstance) ? Stream.<Object>of(list) : Stream.empty();
                     case String text

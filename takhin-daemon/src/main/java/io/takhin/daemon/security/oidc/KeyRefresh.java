@@ -110,7 +110,7 @@ final class KeyRefresh implements AutoCloseable {
             boolean isNews = before != null || !loaded.json().equals(keys.json());
             keys = loaded;
             if (loaded.isEmpty()) {
-                // The provider has withdrawn all keys, which must have its effect.
+                // The provider has withdrawn all keys. The empty set takes effect, so the load counts as successful.
                 failure = new Failure("its key set has no public key for signatures", System.nanoTime());
                 return true;
             }

@@ -54,7 +54,10 @@ public final class OidcProvider implements IdentityProvider, AutoCloseable {
             value = "further logins fail with OVERLOADED and can be retried")
     private static final int REDEEMING_MAX = 8;
 
-    /** Each request to the admin port has the token, and streams check it again and again. */
+    /**
+     * How many verified tokens are cached. Each request to the admin port has the token, and streams check it
+     * repeatedly.
+     */
     private static final int VERIFIED_MAX = 200;
 
     private static final Pattern SEPARATORS = Pattern.compile("[\\s,;|\\[\\]\"]+");
@@ -123,7 +126,7 @@ public final class OidcProvider implements IdentityProvider, AutoCloseable {
     private String storedJson = "";
 
     /**
-     * Creates it with the keys that are known without a request.
+     * Creates a provider with the keys that are known without a request.
      *
      * @param cache the file in which the provider's keys are kept
      */

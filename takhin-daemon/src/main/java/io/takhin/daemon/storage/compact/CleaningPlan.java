@@ -46,7 +46,7 @@ record CleaningPlan(long firstDirtyOffset, long endOffset, double dirtyRatio) {
                 : Optional.empty();
     }
 
-    /** The part before an offset, if there is one. */
+    /** The part of the plan before an offset, if there is any. */
     Optional<CleaningPlan> before(long offset) {
         return firstDirtyOffset < offset
                 ? Optional.of(new CleaningPlan(firstDirtyOffset, Math.min(endOffset, offset), dirtyRatio))

@@ -47,10 +47,10 @@ final class CleaningRound {
     private final BufferSupplier buffers = BufferSupplier.create();
     private long firstOversized = Long.MAX_VALUE;
 
-    /** What the segment that is being written lacks. */
+    /** The tombstones and markers that have expired from the segment being written. */
     private Expirations expired = Expirations.NONE;
 
-    /** The leader epochs of the batches in that segment. */
+    /** The leader epochs of the batches in the segment being written. */
     private final Set<Integer> epochsLeft = new HashSet<>();
 
     /**
@@ -139,7 +139,10 @@ final class CleaningRound {
         return exceeds;
     }
 
-    /** The segments that begin before an offset, with neighbours together if they fit into one. */
+    /**
+     * Groups the segments that begin before {@code endOffset}. Adjacent segments form a group if they fit into one
+     * segment.
+     */
     private List<List<Segment>> groups(long endOffset) {
         var groups = new ArrayList<List<Segment>>();
         long bytes = 0;
@@ -190,10 +193,11 @@ final class CleaningRound {
             return;
         }
         boolean keepsTombstones = batch.baseOffset() > firstOversized && !batch.isControlBatch();
-        var filter =
-                new NewestRecords(newest, nowMs, log.config().deleteRetentionMs, keepsTombstones || log.isCopied());
+        var filter = new NewestRecords(
+                newest, nowMs, log.config().deleteRetentionMs, keepsTombstones || log.isBeingCopied());
         var space = BatchBuffers.allocate(bytes.limit() + Math.max(MARGIN_BYTES, bytes.limit() / 64));
-        // In the dirty part, a horizon may be another replica's. The retention begins when this one removes the values.
+        // In the dirty part, another replica may have set the delete horizon. Renew it, because tombstone retention
+        // must begin when this replica removes the values.
         boolean renews = !keepsTombstones
                 && batch.deleteHorizonMs().isPresent()
                 && batch.lastOffset() >= view.manifest().cleanedOffset();
@@ -215,7 +219,10 @@ final class CleaningRound {
         out.append(batch);
     }
 
-    /** A copy that the filter gives a new horizon. The old one remains the base of the records' timestamps. */
+    /**
+     * A copy of a batch without the delete horizon flag, so that the filter sets a new horizon. The old horizon remains
+     * the base of the records' timestamps.
+     */
     private static ByteBuffer withoutHorizon(ByteBuffer batch) throws IOException {
         var copy = BatchBuffers.allocate(batch.limit()).put(batch.duplicate()).flip();
         copy.putShort(

@@ -42,7 +42,7 @@ public final class Compactor {
     private final Time time;
     private final Map<Log, Problem> problems = new ConcurrentHashMap<>();
 
-    /** The number of pauses of each log that has any. */
+    /** The number of active pauses of each paused log. */
     private final Map<PartitionId, Integer> pauses = new ConcurrentHashMap<>();
 
     private volatile Predicate<PartitionId> allowed = _ -> true;
@@ -51,8 +51,8 @@ public final class Compactor {
     /**
      * Why a log is not compacted, or not completely.
      *
-     * @param nextOffset where its next round begins; its manifest has an earlier offset, for a start with a higher
-     *     limit
+     * @param nextOffset where the log's next round begins; the manifest keeps an earlier offset, so that a restart with
+     *     a higher limit compacts the oversized batch
      * @param retryNanos the earliest time of that round, on the monotonic clock
      */
     private record Problem(String text, long nextOffset, long retryNanos) {}
@@ -85,7 +85,7 @@ public final class Compactor {
         };
     }
 
-    /** For each log that is not compacted, or not completely, the reason. */
+    /** Why each log is not compacted, or only in part. */
     public Map<PartitionId, String> problems() {
         problems.keySet().removeIf(log -> log.isClosed() || !log.config().compact);
         var texts = new HashMap<PartitionId, String>();
@@ -94,7 +94,7 @@ public final class Compactor {
     }
 
     /**
-     * Compacts those of the logs that are due, until none is.
+     * Compacts logs until none is due.
      *
      * @param flush flushes a log and returns its failure; a record that replaces a flushed one must be flushed too
      */

@@ -54,7 +54,7 @@ final class NewestRecords extends MemoryRecords.RecordFilter {
         return expires;
     }
 
-    /** The tombstones and markers that it has removed, other than those with a newer record. */
+    /** The tombstones and markers that this filter has removed because they expired, not because of a newer record. */
     Expirations expirations() {
         return expirations;
     }

@@ -49,11 +49,11 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
     /** Higher levels of zstd take up to 800 MB of memory and several seconds for each batch, however small it is. */
     private static final int ZSTD_LEVEL_MAX = 19;
 
-    /** Deleted files take disk space and memory until then, and count towards no other limit. */
+    /** Deleted files take disk space and memory until the delay is over, and count towards no other limit. */
     @Limit(of = "file.delete.delay.ms of a topic, in ms", value = "the maximum applies")
     private static final long DELETE_DELAY_MS_MAX = 3_600_000;
 
-    /** With more different configs than this, their cache starts again. */
+    /** The cache of shared configs is cleared when it reaches this size. */
     private static final int SHARED_MAX = 1000;
 
     /** Broker configs that define a topic default, and the topic config that each defines. */

@@ -37,7 +37,7 @@ public record StorageOptions(
     public static StorageOptions in(Path directory) {
         return new StorageOptions(
                 directory,
-                // After a kill they wait for syncs more than for a core.
+                // After a kill, the threads that open logs wait for syncs more than for the CPU.
                 Math.clamp(2L * Runtime.getRuntime().availableProcessors(), 16, 32),
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(15),

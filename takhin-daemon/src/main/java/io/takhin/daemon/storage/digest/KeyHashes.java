@@ -64,7 +64,7 @@ final class KeyHashes {
         return sum;
     }
 
-    /** The number of batches that {@link #sum} has counted as a whole. */
+    /** The number of oversized batches, which {@link #sum} has hashed as a whole instead of by key. */
     int oversized() {
         return oversized.size();
     }

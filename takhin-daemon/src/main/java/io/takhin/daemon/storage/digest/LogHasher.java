@@ -21,7 +21,10 @@ public final class LogHasher {
     private final long decompressedBytesMax;
     private final int tableBytesMax;
 
-    /** Creates a hasher that opens the same batches as compaction, and has at most one table of keys at a time. */
+    /**
+     * Creates a hasher that decompresses the same batches as compaction does, and holds at most one key table at a
+     * time.
+     */
     public LogHasher(long decompressedBytesMax, int tableBytesMax) {
         this.decompressedBytesMax = decompressedBytesMax;
         this.tableBytesMax = tableBytesMax;
@@ -54,7 +57,10 @@ public final class LogHasher {
         batches.oversized = keys.oversized();
     }
 
-    /** Hashes batches as they are stored, and finds the last trace of a compaction. */
+    /**
+     * Hashes batches as they are stored, and finds the last offset at which compaction has removed or rewritten a
+     * batch.
+     */
     private static final class Batches implements RangeScan.Visitor {
         private final MessageDigest digest = Checksums.sha256();
         private final long exactOffset;

@@ -38,7 +38,7 @@ record RangeScan(PartitionLog log, LogDigest.Range range, BooleanSupplier abando
         boolean visit(ByteBuffer batch, boolean aborted);
     }
 
-    /** Visits the batches in order. Returns false if the visitor has stopped it. */
+    /** Visits the batches in order. Returns false if the visitor has stopped the scan. */
     boolean forEach(Visitor visitor) throws IOException {
         for (long offset = range.startOffset(); offset < range.endOffset(); ) {
             var result = read(offset);

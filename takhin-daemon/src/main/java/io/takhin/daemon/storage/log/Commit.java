@@ -85,7 +85,10 @@ public record Commit(LogFiles files, @Nullable Manifest stored, Manifest next) {
                 : Segment.empty(segment.name(), Transactions.NONE, 0);
     }
 
-    /** Damage fails the commit that finds it. Later ones continue, so that a log without another replica is usable. */
+    /**
+     * Damage fails only the commit that finds it. Later commits succeed, so that a log without another replica stays
+     * usable.
+     */
     private void sync(Segment segment) throws IOException {
         var file = files.file(segment.name());
         try {

@@ -19,7 +19,10 @@ public record LeaderEpochs(List<Entry> entries) {
 
     static final LeaderEpochs NONE = new LeaderEpochs(List.of());
 
-    /** So many of the newest epochs stay even without records, because consumers may still ask for their ends. */
+    /**
+     * This many of the newest epochs are kept even without records, because consumers may still ask for their end
+     * offsets.
+     */
     private static final int RECENT = 256;
 
     /** An epoch and its first offset. */
@@ -40,7 +43,10 @@ public record LeaderEpochs(List<Entry> entries) {
         return -1;
     }
 
-    /** The epochs after the batch at index 0 of a buffer. As in Kafka, it replaces entries that contradict it. */
+    /**
+     * The epochs after appending the batch at index 0 of a buffer. As in Kafka, the batch's epoch replaces entries that
+     * contradict it.
+     */
     public LeaderEpochs plus(ByteBuffer batch) {
         int epoch = batch.getInt(BatchFormat.LEADER_EPOCH);
         if (epoch == latest() || epoch < 0) {
@@ -67,8 +73,8 @@ public record LeaderEpochs(List<Entry> entries) {
     }
 
     /**
-     * The epochs without the old ones that lie within a compacted segment and have no batch in it. Their offsets then
-     * count for the epoch before, as on a replica that has copied the segment.
+     * Drops the old epochs that lie within a compacted segment and have no batch left in it. Their offsets then belong
+     * to the preceding epoch, as on a replica that has copied the segment.
      *
      * @param left the epochs of the segment's batches
      */

@@ -35,14 +35,17 @@ import org.slf4j.LoggerFactory;
  * The open log of a partition. Its whole state is one immutable {@link LogView}, which a change replaces after it has
  * written its bytes. So readers take no lock, and a failed write changes nothing.
  *
- * <p>One thread at a time may append, trim or truncate. Locks are taken in this order: {@link #rewriting}, that of the
- * commits, and the monitor, which guards the replacement of the view.
+ * <p>One thread at a time may append, trim or truncate. Locks are taken in this order: {@link #rewriting}, the commit
+ * lock, and the monitor, which guards the replacement of the view.
  */
 public final class Log {
 
     private static final Logger LOG = LoggerFactory.getLogger(Log.class);
 
-    /** Longer than the time between two requests of a copy. */
+    /**
+     * How long {@code holdExpirations} suspends expiration. Longer than the time between two requests of a replica that
+     * copies the log.
+     */
     private static final Duration COPY_PAUSE_MAX = Duration.ofMinutes(1);
 
     private final LogFiles files;
@@ -60,7 +63,7 @@ public final class Log {
     private volatile LogView view;
     private volatile boolean closed;
 
-    /** The end of the last batch that could not be recovered as part of a {@link Tail}. */
+    /** The end offset of the last batch that could not be recovered as part of a {@link Tail}. */
     private volatile long tailStartMin;
 
     /** No tombstone or marker expires before this time, on the monotonic clock. */
@@ -97,7 +100,7 @@ public final class Log {
         return files;
     }
 
-    /** The present configs of its topic. */
+    /** The current configs of the log's topic. */
     public LogConfig config() {
         return config.get();
     }
@@ -115,7 +118,7 @@ public final class Log {
     }
 
     /**
-     * Runs an operation on the newest view, and rebuilds the indexes that fail it.
+     * Runs an operation on the newest view, and rebuilds any damaged index that makes the operation fail.
      *
      * @throws SegmentException if it meets damaged records, which are reported too
      */
@@ -231,8 +234,11 @@ public final class Log {
         return manifest().expirations();
     }
 
-    /** Whether it is the source or the target of a copy, which an expiration would force to begin again. */
-    public boolean isCopied() {
+    /**
+     * Whether the log is the source or the target of a copy between replicas. An expiration would force the copy to
+     * start over.
+     */
+    public boolean isBeingCopied() {
         return time.nanoseconds() - heldUntilNanos < 0;
     }
 
@@ -247,7 +253,7 @@ public final class Log {
         writeback.appended(file.path(), active.sizeBytes(), active.sizeBytes() + batches.limit());
     }
 
-    /** The manifest with an active segment that takes a batch. */
+    /** The manifest with an active segment that has room for a batch; rolls a new segment if necessary. */
     private Manifest withRoom(ByteBuffer batch, LogConfig settings, long nowMs) throws IOException {
         var active = manifest().active();
         boolean fits = active.isPresent() && !mustRoll(active.get(), batch, settings, nowMs);
@@ -326,8 +332,8 @@ public final class Log {
     }
 
     /**
-     * Ends a cut log at an offset whose preceding records were compacted. The stored manifest still names the bytes
-     * after the cut, so the batch that says so gets a new segment.
+     * Extends a truncated log to an offset whose preceding records were compacted, with an empty batch that ends the
+     * gap. That batch gets a new segment, because the stored manifest still refers to the bytes after the cut.
      */
     private Manifest withEndOfGap(Manifest cut, long offset) throws IOException {
         var name = manifest()
@@ -419,9 +425,9 @@ public final class Log {
     /**
      * Replaces segments by their compacted form, durably. Callers must hold {@link #rewriting}.
      *
-     * @param epochsLeft the leader epochs of its batches
-     * @param expired the tombstones and markers that this has removed
-     * @return false if a trim has removed some of them meanwhile; the replacement is then discarded
+     * @param epochsLeft the leader epochs of the compacted segment's batches
+     * @param expired the tombstones and markers that the compaction has removed
+     * @return false if a trim has removed some of the segments meanwhile; the replacement is then discarded
      */
     public boolean replace(Segment compacted, Set<Integer> epochsLeft, long cleanedOffset, Expirations expired)
             throws IOException {

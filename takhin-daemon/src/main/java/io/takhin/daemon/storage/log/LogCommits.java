@@ -15,8 +15,8 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of an open log is on disk. Callers must hold {@link #lock} for everything that changes it. After a failed sync,
- * nothing says which bytes were written, so all later commits fail until the log is opened again.
+ * Tracks which state of an open log is on disk. Callers must hold {@link #lock} for every change. After a failed sync
+ * it is unknown which bytes were written, so all later commits fail until the log is opened again.
  */
 final class LogCommits {
 
@@ -70,7 +70,9 @@ final class LogCommits {
         return Objects.requireNonNullElse(synced, Manifest.EMPTY);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Manifests are persistent, and comparing their content would take long.
+    @SuppressWarnings(
+            "ReferenceEquality") // Compares by identity: manifests are immutable, and comparing their content would be
+                                 // slow.
     boolean isStored(Manifest manifest) {
         return manifest == stored() && failure == null && removed.isEmpty();
     }
@@ -79,7 +81,10 @@ final class LogCommits {
         return failure != null;
     }
 
-    /** Makes the next commit write the manifest again if its file has changed. Returns whether it has. */
+    /**
+     * Makes the next commit write the manifest again if its file has changed on disk. Returns whether the file has
+     * changed.
+     */
     boolean forgetIfChanged() throws IOException {
         var known = stored;
         try {
@@ -90,7 +95,7 @@ final class LogCommits {
                 return false;
             }
         } catch (DamagedLogException e) {
-            // It is written again like a missing one.
+            // A damaged manifest is written again, like a missing one.
         }
         stored = null;
         return true;
@@ -127,8 +132,8 @@ final class LogCommits {
     }
 
     /**
-     * Called after the last step. A segment that was both begun and trimmed during the commit stays until the next one,
-     * because the {@link Tail} of this one passes through it.
+     * Called after the last step. A segment that was both created and trimmed during the commit stays until the next
+     * commit, because the {@link Tail} of the committed manifest passes through it.
      */
     void end(Commit commit) throws IOException {
         end(commit, commit.next().endOffset());

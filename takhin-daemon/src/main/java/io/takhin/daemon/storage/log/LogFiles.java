@@ -60,14 +60,15 @@ public final class LogFiles {
         return new SegmentReader(file(segment.name()), segment);
     }
 
-    /** Creates the directory and that of its topic. */
+    /** Creates the log's directory and its topic's directory. */
     public void createDirectory() throws IOException {
         for (var each : List.of(Objects.requireNonNull(directory().getParent()), directory())) {
             if (!Files.isDirectory(each)) {
                 if (Files.isRegularFile(each)) {
                     trash.keep(each, "a file has the name of a log's directory");
                 }
-                // No commit syncs the name of the directory of all logs, which may have been deleted too.
+                // The root directory of all logs may have been deleted too. Create it durably, because no commit syncs
+                // its name.
                 DurableFiles.createDirectories(parents().getLast());
                 Files.createDirectories(each);
             }

@@ -18,9 +18,9 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens logs, in the same way after a clean shutdown, a crash or a rest. What the manifest names must exist, and it
- * must reach the end offset that the caller expects. If so, everything else is discarded. Otherwise all that a salvage
- * may need stays. Thread-safe.
+ * Opens logs, in the same way after a clean shutdown, a crash or an idle period. The files that the manifest names must
+ * exist, and the log must reach the end offset that the caller expects. If so, everything else is discarded. Otherwise
+ * everything that a salvage may need is kept. Thread-safe.
  *
  * @param background runs the writeback of segments
  */
@@ -33,7 +33,7 @@ public record LogOpener(Time time, Executor background) {
     }
 
     /**
-     * Opens a log. Damaged segments are reported to its files, and do not prevent that.
+     * Opens a log. Damaged segments are reported to {@code files}, and do not prevent opening.
      *
      * @param mayBeShort whether the caller copies the missing records before {@code endOffsetMin}
      * @param tail null to discard the batches after the manifest
@@ -90,11 +90,14 @@ public record LogOpener(Time time, Executor background) {
                 }
             });
         } catch (SegmentException e) {
-            // It has been reported, and appends begin a new segment.
+            // The damage has been reported, and appends begin a new segment.
         }
     }
 
-    /** Appends will use the offsets of the batches after a damaged log again, so those must never continue it. */
+    /**
+     * Removes the batches that follow a damaged log. Appends will reuse their offsets, so they must never be taken for
+     * the log's tail.
+     */
     private static void removeLostTail(LogFiles files, Manifest manifest, List<Segment> tooLong) throws IOException {
         var later = files.list().stream()
                 .filter(name -> name.baseOffset() >= manifest.endOffset())
@@ -113,8 +116,8 @@ public record LogOpener(Time time, Executor background) {
         if (unnamed.isEmpty() && tooLong.isEmpty()) {
             return;
         }
-        // A process that was killed may have left a manifest whose name is not synced, and whose predecessor names
-        // them.
+        // A killed process may have left a manifest whose rename is not synced, and the previous manifest may still
+        // name the files that are removed here.
         DurableFiles.syncDirectory(files.directory());
         for (var name : unnamed) {
             if (files.damage().isPresent() && Files.exists(name.log(files.directory()))) {
@@ -132,7 +135,10 @@ public record LogOpener(Time time, Executor background) {
         }
     }
 
-    /** The stored manifest if its files have exactly their sizes and none follows; otherwise the log must be opened. */
+    /**
+     * The stored manifest, if the files have exactly the sizes that it states and there are no other segments.
+     * Otherwise empty, and the log must be opened.
+     */
     public static Optional<Manifest> settled(LogFiles files) {
         if (!Files.exists(files.directory())) {
             return Optional.of(Manifest.EMPTY);

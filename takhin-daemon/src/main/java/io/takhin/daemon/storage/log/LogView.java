@@ -39,7 +39,7 @@ public record LogView(LogFiles files, Manifest manifest, long highWatermark, lon
         return new LogView(files, manifest, manifest.endOffset(), manifest.stableOffset());
     }
 
-    /** A view of another manifest that shows no further records. */
+    /** A view of another manifest, without making further records visible. */
     LogView with(Manifest next) {
         return highWatermark >= next.endOffset()
                 ? of(files, next)
@@ -50,7 +50,7 @@ public record LogView(LogFiles files, Manifest manifest, long highWatermark, lon
                         Math.max(stableOffset, next.startOffset()));
     }
 
-    /** The result of a read that needs no file; empty for any other. */
+    /** The result of a read that needs no file; empty if the read needs a file. */
     public Optional<Outcome<ReadResult>> readWithoutFiles(ReadRequest request) {
         return Summaries.read(new OffsetRange(manifest.startOffset(), highWatermark), stableOffset, request);
     }
@@ -214,7 +214,10 @@ public record LogView(LogFiles files, Manifest manifest, long highWatermark, lon
         return found.isEmpty() ? OffsetAt.NONE : found.getFirst();
     }
 
-    /** Passes the records that are not older than a time to a visitor, until that returns false. */
+    /**
+     * Passes the records with a timestamp of at least {@code timestampMsMin} to a visitor, until the visitor returns
+     * false.
+     */
     private void search(Segment segment, LongSupplier timestampMsMin, Predicate<OffsetAt> visitor) throws IOException {
         try (var reader = files.reader(segment)) {
             long from = Math.max(manifest.startOffset(), reader.offsetBefore(timestampMsMin.getAsLong()));

@@ -17,8 +17,8 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * What a log should contain. An open log has the newest value in memory, and {@link ManifestFile} has one whose bytes
- * are all synced. Immutable, so readers and commits use one while appends continue.
+ * What a log should contain. An open log has the newest value in memory, and {@link ManifestFile} has a value whose
+ * bytes are all synced. Immutable, so readers and commits can use a manifest while appends continue.
  *
  * @param startOffset the first offset that may be read; it repeats a decision of the partition's data group
  * @param segments in order, each beginning where the previous one ends, and each with at least one batch
@@ -190,7 +190,7 @@ public record Manifest(
         return start;
     }
 
-    /** What is kept of the log while it is closed. */
+    /** The summary that is kept of the log while it is closed. */
     public LogSummary summary() {
         return new LogSummary(
                 offsets(),

@@ -52,7 +52,7 @@ public record ManifestFile(PartitionId id, Path directory) {
         return directory.resolve("manifest");
     }
 
-    /** The next manifest until it is synced. */
+    /** The file that holds the next manifest until it is synced. */
     Path temporary() {
         return directory.resolve("manifest.tmp");
     }
@@ -66,7 +66,7 @@ public record ManifestFile(PartitionId id, Path directory) {
         return read(identity()::equals);
     }
 
-    /** The manifest of another partition, if the file is one; otherwise an empty one. */
+    /** Reads the file if it is the manifest of another partition; otherwise returns an empty manifest. */
     public Manifest readForeign() throws IOException {
         try {
             return read(found -> found.getInt(0) == VERSION && !found.equals(identity()))

@@ -9,10 +9,12 @@ import org.apache.kafka.storage.internals.log.LogConfig;
 /** Decides when a log begins a new segment, by the topic's segment.bytes, segment.ms and segment.jitter.ms. Pure. */
 final class RollPolicy {
 
-    /** A roll by segment.ms waits while a segment is both small and young, because clients choose the timestamps. */
+    /**
+     * A roll by segment.ms is postponed while a segment is both small and young, because clients choose the timestamps.
+     */
     private static final int SMALL_BYTES = 1 << 20;
 
-    /** A segment is young for a second for each segment of its log, but at most this long. */
+    /** A segment counts as young for one second per segment of its log, but at most this long. */
     private static final long YOUNG_MS_MAX = 60_000;
 
     private RollPolicy() {}

@@ -17,16 +17,22 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/** Commits several logs together: a few with a sync for each file, many with two of their file system. Thread-safe. */
+/**
+ * Commits several logs together. For a few logs it syncs each file; for many it syncs the whole file system twice.
+ * Thread-safe.
+ */
 public final class SharedSyncs implements Closeable {
 
     /**
-     * Number of logs from which syncs of the file system are cheaper. A commit takes three syncs, or more if it is the
-     * first.
+     * Minimum number of logs for which syncing the file system is cheaper. A commit takes three syncs, or more if it is
+     * a log's first.
      */
     private static final int FILE_SYSTEM_SYNC_MIN = 100;
 
-    /** Logs with their own syncs are locked this many at a time, because a producer may wait for the flush of one. */
+    /**
+     * Logs that are synced file by file are locked this many at a time, because a producer may be waiting for the flush
+     * of one of them.
+     */
     private static final int LOCKED_MAX = 8;
 
     /** The order in which the logs are locked. */
@@ -43,14 +49,12 @@ public final class SharedSyncs implements Closeable {
         void run(Commit commit) throws IOException;
     }
 
-    /** For the logs in a directory. */
+    /** Creates an instance for the logs in a directory. */
     public SharedSyncs(Path directory) {
         this.directory = directory;
     }
 
-    /**
-     * Commits those of the logs that are open and have changed. Returns the failures, which do not affect other logs.
-     */
+    /** Commits each of the logs that is open and has changed. Returns the failures, which do not affect other logs. */
     public Map<PartitionId, Exception> commit(Collection<Log> logs) {
         var changed = logs.stream()
                 .filter(log -> !log.isClosed() && !log.isCommitted())
@@ -72,17 +76,20 @@ public final class SharedSyncs implements Closeable {
                     attempt(log, () -> commits.put(log, log.commits().begin(log.manifest())), failures);
                 }
             }
-            forEach(commits, together(commits.size(), Commit::syncFiles), failures);
+            forEach(commits, syncFileSystemOr(commits.size(), Commit::syncFiles), failures);
             forEach(commits, Commit::rename, failures);
-            forEach(commits, together(commits.size(), Commit::syncName), failures);
+            forEach(commits, syncFileSystemOr(commits.size(), Commit::syncName), failures);
             commits.forEach((log, commit) -> attempt(log, () -> log.commits().end(commit), failures));
         } finally {
             changed.forEach(log -> log.commits().lock.unlock());
         }
     }
 
-    /** Syncs the file system if that is cheaper than a step for each log, and returns what is left to do for each. */
-    private Step together(int logs, Step each) {
+    /**
+     * Syncs the file system if that is cheaper than running {@code each} for every log. Returns the step that each log
+     * still needs, which does nothing after such a sync.
+     */
+    private Step syncFileSystemOr(int logs, Step each) {
         return syncFileSystem(logs) ? _ -> {} : each;
     }
 

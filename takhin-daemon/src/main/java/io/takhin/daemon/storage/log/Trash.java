@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * Files and directories that are being deleted: {@code .trash} beside the topics' directories. Moving one there frees
  * its name at once, while responses that are being sent can still read it. Thread-safe.
  *
- * <p>What a user's command or config has deleted leaves the disk after its delay. All other records leave it only if
- * the {@link RemovalRule} then calls them spare. The names tell the next process which is which:
+ * <p>What a user's command or config has deleted leaves the disk after its delay. All other records leave the disk only
+ * if the {@link RemovalRule} then classifies them as spare. The names tell the next process which is which:
  *
  * <pre>
  * deleted-[name].[n]                     what was deleted
@@ -63,7 +63,7 @@ public final class Trash {
     private final AtomicLong count = new AtomicLong();
     private final Map<Path, Entry> entries = new ConcurrentHashMap<>();
 
-    /** The latest entry with the end of each truncated file. */
+    /** For each truncated file, the latest trash entry that holds its removed end. */
     private final Map<Path, Path> tails = new ConcurrentHashMap<>();
 
     /** Until when all removed records are kept, on the monotonic clock. */
@@ -79,7 +79,7 @@ public final class Trash {
         this.keepUntilNanos = time.nanoseconds();
     }
 
-    /** Takes over what the last run has left. */
+    /** Takes over the entries that the previous process has left. */
     public void open() throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.deleteIfExists(directory);
@@ -94,11 +94,11 @@ public final class Trash {
             }
         }
         if (entries.containsKey(directory.resolve(INTERRUPTED))) {
-            follow(RemovalRule.always(Need.IN_DOUBT));
+            follow(RemovalRule.always(Need.MAY_BE_LAST_COPY));
         }
     }
 
-    /** Replaces the rule. Before the first one, no copy is deleted, and truncations make none. */
+    /** Replaces the removal rule. Until a rule is set, no copy is deleted, and truncations make no copies. */
     public void follow(RemovalRule next) {
         rule = next;
         hasRule = true;
@@ -201,7 +201,8 @@ public final class Trash {
     }
 
     /**
-     * Notes that logs may end with records of a node that is lost, so that a start keeps the ends that it truncates.
+     * Records that logs may end with records copied from a lost node, so that the next start keeps the data that it
+     * truncates.
      */
     public void copyInterrupted() throws IOException {
         schedule(
@@ -324,7 +325,7 @@ public final class Trash {
             boolean due = time.nanoseconds() - entry.dueNanos >= 0;
             var need = Need.SPARE;
             if (is(COPY, path) || (due && is(KEPT, path))) {
-                need = hasRule ? rule.of(entry.partition) : Need.IN_DOUBT;
+                need = hasRule ? rule.of(entry.partition) : Need.MAY_BE_LAST_COPY;
             }
             try {
                 if (need == Need.SPARE && due) {

@@ -9,10 +9,10 @@ import java.util.Optional;
 /** Provides some of the batches of a partition. The offsets of the calls must not decrease. Not thread-safe. */
 interface BatchSource extends Closeable {
 
-    /** The first batch that it has and that ends after an offset, from index 0 to the limit. */
+    /** The first available batch that ends after an offset, in a buffer from index 0 to the limit. */
     Optional<ByteBuffer> after(long offset) throws IOException;
 
-    /** Those of the log that the last batch is from. */
+    /** The expirations of the log that the last batch came from. */
     Expirations expirations();
 
     @Override

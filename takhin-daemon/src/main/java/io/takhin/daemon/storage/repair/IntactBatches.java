@@ -26,7 +26,10 @@ public final class IntactBatches {
         boolean visit(long previousEnd, ByteBuffer batch) throws IOException;
     }
 
-    /** Visits the intact batches of a segment that end after an offset. Returns false if the visitor has stopped it. */
+    /**
+     * Visits the intact batches of a segment that end after an offset. Returns false if the visitor has stopped the
+     * scan.
+     */
     static boolean forEach(LogFiles files, Segment segment, long offset, Visitor visitor) throws IOException {
         try (var reader = files.reader(segment)) {
             int first = unlessDamaged(() -> reader.blockOf(offset)).orElse(0);

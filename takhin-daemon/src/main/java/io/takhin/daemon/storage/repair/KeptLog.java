@@ -50,7 +50,7 @@ public final class KeptLog implements Closeable {
                 .filter(name -> manifest.names(name) || name.baseOffset() >= manifest.endOffset())
                 .toList();
         for (var name : segments) {
-            // The search for valid batches would take a file that can't be opened for damage.
+            // Open each file first: the search for valid batches would mistake a file that can't be opened for damage.
             try (var file = FileChannel.open(name.log(directory))) {
                 unreadBytes += file.size();
             }

@@ -9,11 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the manifest and the indexes of a damaged log say about its transactions. Results are empty if that is unknown.
+ * What the manifest and the indexes of a damaged log say about its transactions. A result is empty if the answer is
+ * unknown.
  */
 record KnownTransactions(LogFiles files, Manifest manifest) {
 
-    /** The transactions that begin before {@code endOffset}, and end from {@code offset} on in its segment. */
+    /**
+     * The transactions that begin before {@code endOffset}, and whose marker is at or after {@code offset} in the
+     * segment that contains {@code offset}.
+     */
     Optional<List<EndedTransaction>> ended(long offset, long endOffset) throws IOException {
         if (offset >= manifest.endOffset()) {
             return Optional.empty();
@@ -28,8 +32,8 @@ record KnownTransactions(LogFiles files, Manifest manifest) {
     }
 
     /**
-     * Whether compaction has removed the records of a producer's transaction up to an offset, and so perhaps its
-     * marker.
+     * Whether compaction has removed the records of a producer's transaction up to an offset, and so perhaps the
+     * transaction's marker too.
      */
     Optional<Boolean> isRemoved(long producerId, long offset) throws IOException {
         if (!manifest.hasGaps() || offset >= manifest.endOffset()) {
@@ -40,7 +44,10 @@ record KnownTransactions(LogFiles files, Manifest manifest) {
                 : ended(offset, offset + 1).map(all -> all.stream().noneMatch(each -> each.producerId() == producerId));
     }
 
-    /** Whether the transaction of a record is known to be still open at the end of the segment that has an offset. */
+    /**
+     * Whether the transaction of the record at {@code recordOffset} is known to be still open at the end of the segment
+     * that contains {@code offset}.
+     */
     boolean outlastsSegment(long producerId, long recordOffset, long offset) {
         var last = offset < manifest.endOffset()
                 ? manifest.segments()

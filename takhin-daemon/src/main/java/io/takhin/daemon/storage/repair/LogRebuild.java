@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <em>repair</em> takes all that is damaged from one intact replica. A <em>salvage</em> uses what any replica has,
  * then batches that only their own CRC confirms, and leaves gaps for the rest. It changes nothing but the offsets that
- * it names: a record that stays keeps the outcome of its transaction. So it writes lost markers again, and gives up the
+ * it names: a record that stays keeps the outcome of its transaction. So it writes lost markers again, and discards the
  * records whose outcome it does not know. Where its sources break the rule of {@link Expirations}, a repair is refused,
- * and a salvage says so.
+ * and a salvage reports the violation.
  */
 public final class LogRebuild {
 
@@ -93,8 +93,8 @@ public final class LogRebuild {
     }
 
     /**
-     * Repairs the records that a manifest names, and returns the number of batches that were copied. Empty, with
-     * nothing changed, if those of the peer do not fit the others.
+     * Repairs the records that a manifest names, and returns the number of batches that were copied. Returns empty,
+     * with nothing changed, if the peer's batches are incompatible with the local ones.
      */
     public static OptionalInt repair(LogFiles files, Manifest old, RebuildTarget target, ReplicaStore.Batches peer)
             throws IOException {
@@ -155,19 +155,20 @@ public final class LogRebuild {
 
     private void rebuild(Segment segment, long endOffset, UnverifiedBatches unverified) throws IOException {
         requireWanted();
-        // Its index of transactions must know of all that are open before it.
+        // The segment can be kept only if its transaction index knows all transactions that are open before it.
         boolean continues = out.transactions().open().values().stream().allMatch(producer -> {
             var known = segment.before().byId().get(producer.id());
             return known != null && known.offset() <= producer.offset();
         });
-        // Nor may it keep one open whose records are all gone: replicas differ in the segments that they keep.
+        // Nor may the segment keep a transaction open whose records are all gone: replicas differ in the segments that
+        // they keep.
         boolean revives = segment.baseOffset() > startOffset
                 && segment.before().open().size() > out.transactions().open().size();
         boolean agrees = continues
                 && !revives
                 && !(newerVersions.beginBefore(endOffset)
                         && !segment.after().open().isEmpty())
-                && !target.givenUp().overlaps(segment.baseOffset(), endOffset)
+                && !target.discarded().overlaps(segment.baseOffset(), endOffset)
                 && !lostOutcomes.beginBefore(endOffset);
         if (isIntact(segment) && segment.endOffset() == endOffset && agrees) {
             follow(old.expirations(), endOffset, true);
@@ -194,7 +195,8 @@ public final class LogRebuild {
     }
 
     /**
-     * Reads the headers in a row, so that the result does not depend on an index, and a dry run needs to write none.
+     * Reads the batch headers sequentially, so that the result does not depend on an index, and a dry run need not
+     * write an index.
      */
     private boolean isIntact(Segment segment) throws IOException {
         return IntactBatches.unlessDamaged(() -> {
@@ -207,7 +209,10 @@ public final class LogRebuild {
                 .orElse(false);
     }
 
-    /** Appends the batches before an offset that any source has, and counts the offsets that none has. */
+    /**
+     * Appends the batches before {@code endOffset} that any source has, and counts the offsets that no source has as
+     * lost.
+     */
     private void fill(long endOffset, UnverifiedBatches unverified) throws IOException {
         while (out.endOffset() < endOffset) {
             if (out.endOffset() >= old.endOffset() && continueFile(endOffset, unverified)) {
@@ -232,7 +237,7 @@ public final class LogRebuild {
                 return;
             }
             if (isSalvage && best.batch.getInt(BatchFormat.COUNT) == 0) {
-                // It only ends a gap, and its own offset may have had a marker too.
+                // An empty batch only ends a gap, and its own offset may have had a marker too.
                 long gapEnd = BatchFormat.endOffsetAt(best.batch, 0);
                 lose(gapEnd);
                 out.skipTo(gapEnd);
@@ -305,7 +310,10 @@ public final class LogRebuild {
                 BatchBytes.leavesGap(Math.max(out.endOffset(), isSalvage ? losses.endOffset() : 0), batch));
     }
 
-    /** Called before the offsets up to one are taken from a source. */
+    /**
+     * Called before the records up to {@code endOffset} are taken from a source. Records a loss if the source's gaps
+     * may revive deleted records.
+     */
     private void follow(Expirations source, long endOffset, boolean hasGaps) {
         // Files from before and after a compaction are like two replicas, although they are in one directory.
         boolean fits = out.follow(source) && !newerVersions.beginBefore(endOffset);
@@ -314,7 +322,9 @@ public final class LogRebuild {
         }
     }
 
-    /** Appends a batch that the old log does not confirm, unless it has compacted that transaction. */
+    /**
+     * Appends a batch that the old log does not confirm, unless the old log has compacted the batch's transaction away.
+     */
     private void copy(ByteBuffer batch) throws IOException {
         var removed = hasTransactionalRecords(batch)
                 ? transactions.isRemoved(
@@ -334,7 +344,10 @@ public final class LogRebuild {
         return batch.getLong(0) > previousEnd || batch.getInt(BatchFormat.COUNT) == 0;
     }
 
-    /** The first unverified batch that fits before an offset. Other replicas search only for what this one lacks. */
+    /**
+     * The first unverified batch that fits before {@code endOffset}. Other replicas are searched only for batches that
+     * this replica lacks.
+     */
     private @Nullable Found unverified(BatchSource own, long endOffset) throws IOException {
         var best = earlier(null, own, endOffset);
         for (var peer : unverifiedOfPeers) {
@@ -346,7 +359,7 @@ public final class LogRebuild {
     }
 
     private void append(ByteBuffer batch) throws IOException {
-        if (target.givenUp().overlaps(batch.getLong(0), BatchFormat.endOffsetAt(batch, 0))) {
+        if (target.discarded().overlaps(batch.getLong(0), BatchFormat.endOffsetAt(batch, 0))) {
             var ended = out.transactions().endedBy(batch);
             if (ended.isPresent()) {
                 appendMarker(ended.get());
@@ -357,7 +370,7 @@ public final class LogRebuild {
                 && (lostOutcomes.contains(batch) || newerVersions.lack(batch.getLong(0)))) {
             losses.lost(Math.max(startOffset, batch.getLong(0)), BatchFormat.endOffsetAt(batch, 0));
             if (!lostOutcomes.contains(batch)) {
-                // It may have had a tombstone for an older record that stays.
+                // The skipped batch may have had a tombstone for an older record that stays.
                 losses.revived(BatchFormat.endOffsetAt(batch, 0));
             }
             out.skip(batch);
@@ -371,7 +384,10 @@ public final class LogRebuild {
                 == BatchFormat.TRANSACTIONAL;
     }
 
-    /** The next batch of a source if it fits before an offset and begins before another one, otherwise that one. */
+    /**
+     * The next batch of {@code source} if it ends by {@code endOffset} and begins before {@code other}; otherwise
+     * {@code other}.
+     */
     private @Nullable Found earlier(@Nullable Found other, BatchSource source, long endOffset) throws IOException {
         return source.after(out.endOffset())
                 .filter(batch -> batch.getLong(0) >= out.endOffset() || out.endOffset() == startOffset)
@@ -381,7 +397,10 @@ public final class LogRebuild {
                 .orElse(other);
     }
 
-    /** Gives up the offsets before one, and ends the open transactions whose markers were or may have been there. */
+    /**
+     * Counts the remaining offsets before {@code endOffset} as lost, and ends the open transactions whose markers were
+     * or may have been among them.
+     */
     private void lose(long endOffset) throws IOException {
         long from = out.endOffset();
         if (from >= endOffset) {
@@ -421,7 +440,7 @@ public final class LogRebuild {
         var replaced =
                 files.list().stream().filter(name -> !rebuilt.names(name)).toList();
         for (var name : replaced) {
-            // Not after the commit, because the next start would discard what a crash has left.
+            // Keep the copy before the commit: after a crash, the next start would discard the replaced files.
             var file = name.log(files.directory());
             if (isSalvage && Files.isRegularFile(file) && Files.size(file) > 0) {
                 files.trash().keepCopy(file, "a salvage replaces the segment");

@@ -7,7 +7,7 @@ import io.takhin.daemon.storage.segment.Segment;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Finds batches at offsets that were given up. */
+/** Finds batches at offsets whose records an operator has discarded. */
 public final class LostBatches {
 
     private LostBatches() {}

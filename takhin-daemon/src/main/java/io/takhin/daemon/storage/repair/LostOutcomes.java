@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The transactions whose outcome a salvage does not know. The producer's next marker would decide about them, so the
- * salvage runs again without their records. Not thread-safe.
+ * The transactions whose outcome a salvage does not know. The producer's next marker would wrongly decide their
+ * outcome, so the salvage runs again without their records. Not thread-safe.
  */
 final class LostOutcomes {
     /** For each producer, the end offsets of its transactions by their first offsets. */
@@ -31,7 +31,7 @@ final class LostOutcomes {
         return firstOffset < offset;
     }
 
-    /** Whether a transactional batch belongs to one of them. */
+    /** Whether a transactional batch belongs to a transaction with an unknown outcome. */
     boolean contains(ByteBuffer batch) {
         var ranges = byProducer.get(batch.getLong(BatchFormat.PRODUCER_ID));
         var range = ranges == null ? null : ranges.floorEntry(batch.getLong(0));

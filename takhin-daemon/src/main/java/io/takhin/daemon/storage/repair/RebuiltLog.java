@@ -42,7 +42,7 @@ final class RebuiltLog implements Closeable {
     private boolean hasGaps;
     private final Expirations ofOld;
 
-    /** Those with which all batches so far agree. */
+    /** The expirations that are consistent with all batches so far. */
     private Expirations expirations = Expirations.NONE;
 
     private boolean hasRecords;
@@ -85,7 +85,10 @@ final class RebuiltLog implements Closeable {
         return Math.max(0, epochs.at(offset));
     }
 
-    /** Notes where the next batches are from. Returns whether their gaps are harmless to the records so far. */
+    /**
+     * Records the expirations of the source of the next batches. Returns false if the records so far may need a
+     * tombstone or marker that the source lacks.
+     */
     boolean follow(Expirations source) {
         var next = expirations.followedBy(source, endOffset, hasRecords);
         expirations = next.orElse(expirations.before(endOffset));

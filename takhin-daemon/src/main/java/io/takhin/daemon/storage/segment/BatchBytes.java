@@ -28,7 +28,10 @@ public final class BatchBytes {
         return MemoryRecords.readableRecords(batch.duplicate()).batchIterator().next();
     }
 
-    /** Whether a log that ends at an offset has offsets without a record after it gets a batch with this header. */
+    /**
+     * Whether appending a batch with this header to a log that ends at {@code endOffset} leaves offsets without a
+     * record.
+     */
     public static boolean leavesGap(long endOffset, ByteBuffer header) {
         return header.getLong(0) > endOffset
                 || header.getInt(BatchFormat.COUNT) <= header.getInt(BatchFormat.LAST_OFFSET_DELTA);
@@ -53,7 +56,7 @@ public final class BatchBytes {
         return batch.flip();
     }
 
-    /** The replacement of a transaction's marker at an offset that is lost. */
+    /** The replacement for a transaction marker that was lost. */
     public static ByteBuffer lostMarker(EndedTransaction ended, int leaderEpoch) {
         var marker = new EndTransactionMarker(ended.aborted() ? ControlRecordType.ABORT : ControlRecordType.COMMIT, 0);
         return MemoryRecords.withEndTransactionMarker(
@@ -66,7 +69,7 @@ public final class BatchBytes {
                 .buffer();
     }
 
-    /** Whether a batch is empty or a {@link #lostMarker}. Each replica writes those that it needs. */
+    /** Whether a batch is empty or a {@link #lostMarker}. Each replica writes the fillers that it needs itself. */
     public static boolean isFiller(ByteBuffer header) {
         return header.getInt(BatchFormat.COUNT) == 0
                 || ((header.getShort(BatchFormat.ATTRIBUTES) & BatchFormat.CONTROL) != 0

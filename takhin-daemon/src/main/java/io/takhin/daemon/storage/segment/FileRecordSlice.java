@@ -59,7 +59,7 @@ record FileRecordSlice(SegmentFile file, @Nullable Object key, long start, int s
         return in.channel();
     }
 
-    /** Retention may have deleted the file. If it is damage, the next read finds that. */
+    /** Retention may have deleted the file. If the file is missing because of damage, the next read reports it. */
     private static IOException gone(NoSuchFileException cause) {
         var closed = new ClosedChannelException();
         closed.addSuppressed(cause);

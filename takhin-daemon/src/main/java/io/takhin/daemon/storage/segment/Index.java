@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * that another segment's file or an older version is not used either.
  *
  * @param stored the number of entries in the file, which may be longer
- * @param checksum that of the last of them
+ * @param checksum the checksum of the last stored entry
  * @param pending the later entries
  */
 public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
@@ -78,7 +78,8 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
         try (var channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             if (stored == 0 || !isIn(channel)) {
-                // In a file with entries of two indexes, the last ones would make the others look authentic.
+                // Start over: if the file mixed entries of two indexes, the last entries would make the others look
+                // authentic.
                 channel.truncate(0);
             }
             DurableFiles.writeFully(channel.position(positionOf(stored)), out.flip());
@@ -150,7 +151,7 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
             return entry;
         }
 
-        /** The number of entries before the first one that passes a test, which all later ones pass too. */
+        /** The number of entries before the first one that passes a test. All later entries must pass the test too. */
         int countBefore(Predicate<ByteBuffer> test) throws IOException {
             int low = stored < size() && !test.test(get(stored)) ? stored + 1 : 0;
             int high = size();

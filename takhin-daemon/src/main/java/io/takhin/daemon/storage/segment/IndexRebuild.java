@@ -17,7 +17,7 @@ public final class IndexRebuild {
     /**
      * Replaces the index files. Nothing else may write them meanwhile.
      *
-     * @throws SegmentException if the batches are not those of the description; the files are then unchanged
+     * @throws SegmentException if the batches do not match {@code segment}; the files are then unchanged
      */
     public static void run(SegmentFile file, Segment segment) throws IOException {
         // A deleted file can still be read while it is open, but its directory may be gone too.

@@ -17,7 +17,7 @@ import java.nio.file.Path;
  * @param firstCrc the CRC of its first batch, by which a salvage recognizes the file
  * @param lastBlock the position of its last block
  * @param blocks the {@link Prefix} before each block except the first; it serves as the index of offsets and times
- * @param ended an {@link EndedTransaction} for each marker that ends one
+ * @param ended an {@link EndedTransaction} for each marker that ends a transaction
  * @param before the transactions that are open at its base offset
  * @param after the transactional producers at its end
  */
@@ -74,7 +74,10 @@ public record Segment(
         return content.bytes();
     }
 
-    /** Whether an offset is near the end, by the average size of the records, and that was written a short time ago. */
+    /**
+     * Whether an offset is near the end of the segment, judging by the average record size, and the last append was
+     * recent.
+     */
     public boolean isAtTail(long offset, long nowMs) {
         double share = (double) (endOffset() - offset) / (endOffset() - baseOffset());
         return share <= 1 && share * sizeBytes() <= TAIL_BYTES && nowMs - times.writtenMs < TAIL_MS;
@@ -102,7 +105,7 @@ public record Segment(
                 new Times(times.createdMs, nowMs, firstTimestampMs));
     }
 
-    /** A copy with other producers at its end. */
+    /** A copy with other transactional producers at the end of the segment. */
     public Segment with(Transactions newAfter) {
         return new Segment(name, content, firstCrc, lastBlock, blocks, ended, before, newAfter, times);
     }

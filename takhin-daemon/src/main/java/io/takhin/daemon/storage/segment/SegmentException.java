@@ -26,12 +26,15 @@ public final class SegmentException extends DamagedLogException {
         return new SegmentException(baseOffset, false, file + " " + problem);
     }
 
-    /** Damage to the records, unless the failure says nothing about the file. */
+    /**
+     * Wraps a failure as damage to the records. A failure that says nothing about the file, such as too many open
+     * files, is returned unchanged.
+     */
     static IOException of(long baseOffset, Path file, IOException failure) {
         return OfflineCause.isOfProcess(failure) ? failure : of(baseOffset, file, problem(failure));
     }
 
-    /** Damage to an index, unless the failure says nothing about the file. */
+    /** Wraps a failure as damage to an index, unless the failure says nothing about the file. */
     static IOException ofIndex(long baseOffset, Path file, IOException failure) {
         return OfflineCause.isOfProcess(failure)
                 ? failure

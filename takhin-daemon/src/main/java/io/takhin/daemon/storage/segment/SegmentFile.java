@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file of a segment's batches. Its descriptor is open while the segment is being appended to, and otherwise only
- * during a read, so a log keeps at most one however many segments it has. Thread-safe.
+ * during a read, so a log keeps at most one descriptor open, however many segments it has. Thread-safe.
  */
 public final class SegmentFile {
 

@@ -106,7 +106,7 @@ public final class SegmentReader implements Closeable {
         return batches;
     }
 
-    /** Visits the batches that end after an offset. Returns false if the visitor has stopped it. */
+    /** Visits the batches that end after an offset. Returns false if the visitor has stopped the scan. */
     public boolean forEach(long offset, Visitor visitor) throws IOException {
         for (int number = blockOf(offset); number < blockCount(); number++) {
             for (var batch : block(number)) {
@@ -155,8 +155,8 @@ public final class SegmentReader implements Closeable {
     }
 
     /**
-     * Visits the transactions that have records before {@code endOffset}, and their marker in this segment from
-     * {@code offset} on. Returns whether later segments may have more.
+     * Visits the transactions that have records before {@code endOffset} and whose marker is in this segment, at or
+     * after {@code offset}. Returns whether later segments may have more such transactions.
      */
     public boolean transactions(long offset, long endOffset, Consumer<EndedTransaction> visitor) throws IOException {
         for (int n = endedBefore(offset); n < segment.ended().size(); n++) {

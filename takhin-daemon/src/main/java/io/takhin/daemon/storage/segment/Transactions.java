@@ -30,7 +30,9 @@ public record Transactions(PMap<Long, Producer> byId, TreePMap<Long, Producer> o
     /** No producers. */
     public static final Transactions NONE = new Transactions(HashTreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
-    /** The data group still knows the epochs of those that are dropped, and fences by them. */
+    /**
+     * The data group still knows the epochs of the producers that are dropped here, and fences them by those epochs.
+     */
     @Limit(
             of = "Producers of a partition whose last transaction marker is remembered",
             value = "the oldest are forgotten; they are still fenced by their producer epoch")
@@ -39,9 +41,9 @@ public record Transactions(PMap<Long, Producer> byId, TreePMap<Long, Producer> o
     /**
      * A transactional producer.
      *
-     * @param offset the first offset of its open transaction, or else that of its last marker
+     * @param offset the first offset of its open transaction, or else the offset of its last marker
      * @param timestampMs the timestamp of its last batch, in ms since the epoch; -1 if unknown
-     * @param coordinatorEpoch that of its last marker; -1 if unknown
+     * @param coordinatorEpoch the coordinator epoch of its last marker; -1 if unknown
      */
     public record Producer(long id, short epoch, boolean isOpen, long offset, long timestampMs, int coordinatorEpoch) {}
 
@@ -117,7 +119,10 @@ public record Transactions(PMap<Long, Producer> byId, TreePMap<Long, Producer> o
                         id, producer.epoch, producer.offset, offset, next.stableOffset(offset + 1), aborted)));
     }
 
-    /** Null for a control batch that is empty or malformed. It is committed, so every replica has to store it. */
+    /**
+     * The marker in a control batch; null if the batch is empty or malformed. Such a batch is already committed, so
+     * every replica has to store it.
+     */
     private static @Nullable EndTransactionMarker marker(ByteBuffer batch) {
         try (var records = BatchBytes.parse(batch).streamingIterator(BufferSupplier.NO_CACHING)) {
             return records.hasNext() ? EndTransactionMarker.deserialize(records.next()) : null;
@@ -156,7 +161,7 @@ public record Transactions(PMap<Long, Producer> byId, TreePMap<Long, Producer> o
         }
     }
 
-    /** Shares the memory of the producers that are the same in an earlier state. */
+    /** Reads a state. Producers that are unchanged from {@code earlier} share its memory. */
     static Transactions read(ByteBuffer in, Transactions earlier) {
         var producers = new HashSet<Producer>();
         for (int left = in.getInt(); left > 0; left--) {

@@ -17,7 +17,10 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * bound without decompressing. Only if it exceeds the limit is the batch decompressed, up to the limit.
  */
 public final class DecompressedSize {
-    /** A block of Snappy is decompressed at once. TLS does not lower this limit, so stored batches stay readable. */
+    /**
+     * Maximum size of a Snappy block, which is decompressed as a whole. Enabling TLS does not lower this limit, so
+     * stored batches stay readable.
+     */
     static final long SNAPPY_BLOCK_BYTES_MAX = copiedBytesMax(MemoryBudget.largest(MemoryShare.COMPACTION));
 
     /** Maximum compression ratios. The longest match takes 2 bits in Deflate and 3 bytes in Snappy. */
@@ -39,7 +42,7 @@ public final class DecompressedSize {
 
     private DecompressedSize() {}
 
-    /** Maximum size of records that are in this much heap in up to three copies. */
+    /** Maximum size of records of which up to three copies must fit into {@code memoryBytes} of heap. */
     static long copiedBytesMax(long memoryBytes) {
         return Math.min(32 << 20, memoryBytes / 3);
     }

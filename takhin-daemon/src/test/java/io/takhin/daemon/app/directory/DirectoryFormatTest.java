@@ -28,7 +28,8 @@ class DirectoryFormatTest {
 
     private static final FileTime LONG_AGO = FileTime.fromMillis(0);
     private static final String NO_VERSION = "has data but no version in format.json: if an earlier build of takhin"
-        + " wrote it, use that build or another directory; only if this build did, write {\"version\":10} to that file";
+            + " wrote it, use that build or another directory; only if this build did, write {\"version\":10} to that"
+            + " file";
 
     @TempDir
     private Path directory;
@@ -72,7 +73,8 @@ class DirectoryFormatTest {
 
         // Then
         assertRefusedAndUntouched(
-                "was written by a newer build of takhin (format 99, expected 10): use that build, or another directory");
+                "was written by a newer build of takhin (format 99, expected 10): use that build, or another"
+                        + " directory");
     }
 
     @Test

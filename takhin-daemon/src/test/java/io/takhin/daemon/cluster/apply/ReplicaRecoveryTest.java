@@ -772,13 +772,13 @@ class ReplicaRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anIntactReplicaRemovesWhatWasGivenUpAndCopiesACompactedLog(boolean compacted) throws IOException {
+    void anIntactReplicaRemovesDiscardedRecordsAndCopiesACompactedLog(boolean compacted) throws IOException {
         // Given
         var salvaged = filled("a", compacted ? COMPACTED : TOPIC);
         var intact = filled("b", compacted ? COMPACTED : TOPIC);
         flip("a", 7);
         var shown = salvage(salvaged, null).loss();
-        var command = DataGroup.toBytes(new DataCommand.GiveUp(BROKEN, shown.lost()));
+        var command = DataGroup.toBytes(new DataCommand.DiscardOffsets(BROKEN, shown.lost()));
         salvaged.apply(command);
         salvage(salvaged, shown);
 

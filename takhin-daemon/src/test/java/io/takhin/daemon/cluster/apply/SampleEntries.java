@@ -172,7 +172,7 @@ final class SampleEntries {
                 all.size() - 1,
                 List.of(
                         new DataCommand.ShrinkProducers(5, 12),
-                        new DataCommand.GiveUp(new PartitionId(ORDERS, 0), List.of(new OffsetRange(1, 2))),
+                        new DataCommand.DiscardOffsets(new PartitionId(ORDERS, 0), List.of(new OffsetRange(1, 2))),
                         new DataCommand.Release(List.of(new PartitionId(ORDERS, 0))),
                         new DataCommand.Adopt(List.of(new DataSnapshot.Topic(TOPIC, 7, List.of())))));
         return all;

@@ -76,7 +76,8 @@ final class SimulatedNode {
             var all = new ArrayList<SimulatedReplica>();
             var faults = new RecordedFaults();
             var metadata = new MetadataGroup(new HeapMetadataStore(), RULES, faults);
-            opened.movesIf(topic -> metadata.newest().image().topic(topic).isPresent());
+            opened.setMovableTest(
+                    topic -> metadata.newest().image().topic(topic).isPresent());
             all.add(replica("metadata", metadata, mounted));
             var snapshots = new ArrayList<DataSnapshot>();
             for (int number = 0; number < SimulatedCluster.DATA_GROUPS; number++) {

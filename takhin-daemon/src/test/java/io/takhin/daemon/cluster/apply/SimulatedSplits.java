@@ -173,6 +173,6 @@ final class SimulatedSplits implements HandoverRunner.DataGroups {
 
     @Override
     public DataGroupImage survivorState(int group, int node) {
-        throw new AssertionError("no group is given up");
+        throw new AssertionError("no data group is abandoned");
     }
 }

@@ -154,7 +154,7 @@ class HandoverRunnerTest implements HandoverRunner.DataGroups {
         assertTrue(groups[1].has(new PartitionId(ORDERS, 1)));
     }
 
-    /** Gives up a data group, and returns the step in which the next one takes a partition from it. */
+    /** Abandons a data group, and returns the step in which the next one takes a partition from it. */
     private HandoverStep replace(int lost, int survivor, int partition) {
         int next = metadata.dataGroups();
         decide(new MetadataCommand.ReplaceGroup(

@@ -154,7 +154,7 @@ class RecoveryPlannerTest {
     }
 
     @Test
-    void aNodeThatWasGivenUpAfterItChangedItsEpochIsExcluded() {
+    void aNodeThatWasLostAfterItChangedItsEpochIsExcluded() {
         var interrupted = new RecoveryEpoch(1, List.of(1, 2));
 
         assertTrue(new RecoveryEpoch(1, List.of(1)).excludes(2, interrupted));

@@ -47,8 +47,8 @@ final class Clients {
         /** When its data group was last seen without a surviving majority. */
         long lostMs = -1;
 
-        /** The lowest offset from which an accepted plan gives up records. */
-        long givenUpOffset = Long.MAX_VALUE;
+        /** The lowest offset from which an accepted plan discards records. */
+        long discardedOffset = Long.MAX_VALUE;
     }
 
     private final SimulatedCluster cluster;
@@ -71,15 +71,15 @@ final class Clients {
         losesOnlyByPlan = true;
     }
 
-    /** Gives up the records that a plan names, also those that are acknowledged before it is carried out. */
+    /** Discards the records that a plan names, also those that are acknowledged before it is carried out. */
     void accept(ClusterRecover.Plan plan) {
         for (var end : plan.groups().stream()
                 .flatMap(group -> group.partitions().stream())
                 .toList()) {
             var partition = cluster.metadata().topic(end.topic()).orElseThrow().partition(end.partition());
             var history = history(partition);
-            history.givenUpOffset = Math.min(history.givenUpOffset, end.damaged() ? 0 : end.endOffset());
-            noteLoss(partition, history.givenUpOffset);
+            history.discardedOffset = Math.min(history.discardedOffset, end.damaged() ? 0 : end.endOffset());
+            noteLoss(partition, history.discardedOffset);
         }
     }
 
@@ -146,7 +146,7 @@ final class Clients {
         var history = history(partition);
         cluster.count("records");
         if (sentMs > history.lostMs
-                && offset < history.givenUpOffset
+                && offset < history.discardedOffset
                 && cluster.groupOf(partition).isPresent()) {
             var before = history.records.put(offset, value);
             loop.check(
@@ -160,7 +160,7 @@ final class Clients {
         return history(partition).servedMs;
     }
 
-    /** Gives up the records that may be lost because a data group has permanently lost its majority. */
+    /** Discards the records that may be lost because a data group has permanently lost its majority. */
     void noteLosses() {
         var lost = new HashMap<Integer, Boolean>();
         histories.forEach((partition, history) -> cluster.groupOf(partition)
@@ -181,7 +181,7 @@ final class Clients {
                 }));
     }
 
-    /** Gives up the records of a partition from an offset on. */
+    /** Discards the records of a partition from an offset on. */
     void noteLoss(PartitionId partition, long offset) {
         history(partition).records.keySet().removeIf(each -> each >= offset);
     }

@@ -242,7 +242,7 @@ final class Commands {
     }
 
     /**
-     * Runs {@code takhin recover} at a node, and accepts each plan that gives up only lost machines.
+     * Runs {@code takhin recover} at a node, and accepts each plan that excludes only lost machines.
      *
      * @param interrupted called after each step; true ends the command, as if it was killed
      */

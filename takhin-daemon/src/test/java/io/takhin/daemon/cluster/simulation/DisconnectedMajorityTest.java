@@ -59,7 +59,7 @@ class DisconnectedMajorityTest {
         // When
         var survivor = cluster.machine(nodes.getLast());
         var accepted = ClusterRecover.Plan.NONE;
-        while (!cluster.metadata().control().isGivenUp(group)) {
+        while (!cluster.metadata().control().isAbandoned(group)) {
             var request = new ClusterRecover.Request(false, accepted);
             var reply =
                     cluster.call(survivor, TIMEOUT, backend -> backend.admin().recover(request, TIMEOUT));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Clusters that lose nodes while partitions move, or soon afterwards. Every batch that a survivor has when the plan of
  * the recovery is shown stays on a survivor until the acknowledgement, however long that takes, and so do the Raft logs
- * of the lost data groups. The plan names the copies of partitions that it gives up, and after the acknowledgement
+ * of the lost data groups. The plan names the copies of partitions that it discards, and after the acknowledgement
  * their space is freed.
  */
 @Tag("long")

@@ -212,7 +212,7 @@ class OutdatedMetadataTest {
         nodes.subList(0, 2).forEach(id -> cluster.machine(id).destroy());
         var survivor = cluster.machine(nodes.getLast());
         cluster.outside().every(Duration.ofMillis(5), () -> {
-            if (cluster.metadata().control().isGivenUp(group) && !survivor.isGone()) {
+            if (cluster.metadata().control().isAbandoned(group) && !survivor.isGone()) {
                 survivor.destroy();
             }
         });

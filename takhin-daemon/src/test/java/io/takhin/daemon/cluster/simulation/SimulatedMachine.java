@@ -9,17 +9,17 @@ import io.takhin.daemon.cluster.BackendStart;
 import io.takhin.daemon.cluster.RaftBackend;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
+import io.takhin.daemon.cluster.admission.JoinListener;
+import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.apply.SimulatedDisk;
 import io.takhin.daemon.cluster.apply.SimulatedLogs;
-import io.takhin.daemon.cluster.membership.JoinListener;
-import io.takhin.daemon.cluster.membership.NodeStatus;
-import io.takhin.daemon.cluster.membership.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeEnvironment;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.node.RaftGroupStore;
+import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.StateLimit;
@@ -216,7 +216,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
         }
     }
 
-    /** Starts a machine that was taken for lost. It counts again if the cluster has not given it up yet. */
+    /** Starts a machine that was taken for lost. It counts again if the cluster has not excluded it yet. */
     void comeBack() {
         gone &= (wasMember && !cluster.members().contains(this)) || RemovedMark.isIn(directory());
         boot();

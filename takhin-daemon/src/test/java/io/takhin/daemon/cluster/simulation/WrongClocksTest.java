@@ -3,7 +3,7 @@ package io.takhin.daemon.cluster.simulation;
 import io.takhin.common.admin.cluster.Problem;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.ExpiryTime;
-import io.takhin.daemon.cluster.membership.MemberClocks;
+import io.takhin.daemon.cluster.status.MemberClocks;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.testing.Seeds;
 import java.nio.file.Path;

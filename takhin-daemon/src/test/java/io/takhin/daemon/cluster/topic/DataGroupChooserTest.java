@@ -19,7 +19,7 @@ class DataGroupChooserTest {
 
         // When
         var outcome = new DataGroupChooser(null, null, null)
-                .chosen(MetadataImage.EMPTY, 5, 1, ReplicaAssignment.NONE, command, command::in);
+                .withChosenGroups(MetadataImage.EMPTY, 5, 1, ReplicaAssignment.NONE, command, command::in);
 
         // Then
         assertInstanceOf(Outcome.Rejected.class, outcome);

@@ -219,7 +219,7 @@ class MetadataMachineTest {
 
     @Test
     void refusesAssignmentsThatCantBe() {
-        var tooMany = Collections.nCopies(ReplicaAssignment.NAMES_MAX + 1, List.of(1));
+        var tooMany = Collections.nCopies(ReplicaAssignment.ASSIGNED_NODES_MAX + 1, List.of(1));
         assertEquals(Reason.INVALID_ASSIGNMENT, refused(CLUSTER, assigned(List.of(List.of(1, 1)))));
         assertEquals(Reason.INVALID_ASSIGNMENT, refused(CLUSTER, assigned(tooMany)));
         assertEquals(

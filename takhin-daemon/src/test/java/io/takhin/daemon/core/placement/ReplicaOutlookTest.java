@@ -40,8 +40,8 @@ class ReplicaOutlookTest {
         var outlook = outlook(nodes, members);
 
         // Then
-        assertEquals(List.of("data-0 " + text), texts(outlook.lostOn(1)));
-        assertEquals("data-0 " + text, outlook.unbalanced().getFirst().text());
+        assertEquals(List.of("data-0 " + text), texts(outlook.lostMajoritiesOn(1)));
+        assertEquals("data-0 " + text, outlook.obstaclesToBalance().getFirst().text());
         assertEquals(0, outlook.tolerance());
     }
 
@@ -78,7 +78,7 @@ class ReplicaOutlookTest {
     void saysWhatKeepsAReplicaOnANode(String nodes, String members, @Nullable String problem) {
         assertEquals(
                 Stream.ofNullable(problem).toList(),
-                outlook(nodes, members).keepingOn(1).stream()
+                outlook(nodes, members).obstaclesToEmptying(1).stream()
                         .map(Obstacle::problem)
                         .toList());
     }
@@ -104,8 +104,8 @@ class ReplicaOutlookTest {
         // Then
         assertEquals(
                 List.of("data-0 will have only 4 of 5 replicas: add a node with takhin add-voter"),
-                texts(outlook.shrinking(0)));
-        assertEquals(List.of(), outlook.shrinking(1));
+                texts(outlook.underReplicatedAfterEmptying(0)));
+        assertEquals(List.of(), outlook.underReplicatedAfterEmptying(1));
         assertEquals(2, outlook.toleranceAfterEmptying(1));
     }
 
@@ -127,12 +127,12 @@ class ReplicaOutlookTest {
 
     @Test
     void callsReplicasDistributedOnlyIfNothingIsMissing() {
-        assertEquals(List.of(), outlook("uuuuu", "123").unbalanced());
-        assertEquals(List.of(), outlook("uuuuu", "1", 3).unbalanced());
+        assertEquals(List.of(), outlook("uuuuu", "123").obstaclesToBalance());
+        assertEquals(List.of(), outlook("uuuuu", "1", 3).obstaclesToBalance());
         assertEquals(
                 List.of("node 2 is unreachable: start it, or if it is lost, run takhin remove-server 2"),
-                texts(outlook("uduuu", "123").unbalanced()));
-        assertEquals(List.of(), outlook("uuuu", "1234", 5).unbalanced(), "health warns of too few nodes");
+                texts(outlook("uduuu", "123").obstaclesToBalance()));
+        assertEquals(List.of(), outlook("uuuu", "1234", 5).obstaclesToBalance(), "health warns of too few nodes");
     }
 
     @ParameterizedTest

@@ -104,10 +104,10 @@ class FetchSessionsTest {
         var sessions = new FetchSessions(2, 1000);
         var session = sessions.open(true, requested(1)).orElseThrow();
         var first = new CompletableFuture<List<FetchedPartition>>();
-        session.polls(first);
+        session.registerPoll(first);
         // When
         var second = new CompletableFuture<List<FetchedPartition>>();
-        session.polls(second);
+        session.registerPoll(second);
         // Then
         assertEquals(List.of(), first.orTimeout(10, TimeUnit.SECONDS).join());
         assertFalse(second.isDone());
@@ -119,11 +119,11 @@ class FetchSessionsTest {
         var sessions = new FetchSessions(2, 1000);
         var session = sessions.open(true, requested(1)).orElseThrow();
         var pending = new CompletableFuture<List<FetchedPartition>>();
-        session.polls(pending);
+        session.registerPoll(pending);
         // When
         sessions.end(session.id());
         var late = new CompletableFuture<List<FetchedPartition>>();
-        session.polls(late);
+        session.registerPoll(late);
         // Then
         assertEquals(List.of(), pending.orTimeout(10, TimeUnit.SECONDS).join());
         assertEquals(List.of(), late.orTimeout(10, TimeUnit.SECONDS).join());

@@ -25,12 +25,12 @@ import org.slf4j.LoggerFactory;
  * from the last request. It is shortest when the leader's connection was closed, which is how the end of a process
  * appears. It never expires before the minimum election timeout, on which the leader's lease relies.
  *
- * <p>Ratis 3.3.0 assigns that role only when a server starts. A member that joins as a listener or loses its vote later
- * therefore becomes a candidate when the leader fails, finds that it is not a voter, and shuts down. A server that did
- * start as a listener never forgets its leader, and refuses its vote to a candidate that already counts it as a voter.
- * Here a listener is a follower that starts no elections, for as long as its newest configuration says so. Like every
- * server, it votes whenever it is asked (Raft §6). The same holds for a server that is not in its own configuration,
- * such as an empty replica whose leader fails before it has sent one.
+ * <p>Ratis 3.3.0 assigns the listener role only when a server starts. A member that joins as a listener or loses its
+ * vote later therefore becomes a candidate when the leader fails, finds that it is not a voter, and shuts down. A
+ * server that did start as a listener never forgets its leader, and refuses its vote to a candidate that already counts
+ * it as a voter. Here a listener is a follower that starts no elections, for as long as its newest configuration says
+ * so. Like every server, it votes whenever it is asked (Raft §6). The same holds for a server that is not in its own
+ * configuration, such as an empty replica whose leader fails before it has sent one.
  *
  * <p>In Ratis a granted pre-vote restarts the timer, so a candidate in a minority can keep the other members there
  * following a leader that they no longer reach. Here they forget that leader after an election timeout.
@@ -44,11 +44,11 @@ final class FollowerState extends Daemon {
 
     /**
      * When the first follower starts an election after the leader has disconnected, in minimum election timeouts. The
-     * others refuse their votes until one has passed for them too.
+     * other followers refuse their votes until a minimum election timeout has passed for them too.
      */
     private static final double FIRST_TURN = 1.05;
 
-    /** The interval to the next follower's election, in the same unit. */
+    /** The interval to the next follower's election, in minimum election timeouts. */
     private static final double TURN = 0.15;
 
     /** The events that restart the timer. It does not expire between the start and the completion of a request. */
@@ -204,7 +204,10 @@ final class FollowerState extends Daemon {
         }
     }
 
-    /** A leader serves nobody until it has applied its log, so the other voters get their turns before such a node. */
+    /**
+     * Whether this node lets the other voters start an election first because it has not applied its log yet. As the
+     * leader, it could serve nobody until it has.
+     */
     private boolean defersToOthers() {
         return server.getState().getLastAppliedIndex() < server.getRaftLog().getLastCommittedIndex()
                 && lastLeaderContact
@@ -213,7 +216,7 @@ final class FollowerState extends Daemon {
                         < 0;
     }
 
-    /** Ratis requires this of a candidate. */
+    /** Ratis requires a candidate to be a voter. */
     private boolean isVoter() {
         return server.getRaftConf().containsInConf(server.getId());
     }

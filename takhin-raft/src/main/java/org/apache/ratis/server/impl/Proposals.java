@@ -55,7 +55,7 @@ public final class Proposals {
             var entry = LogProtoUtils.toLogEntryProto(content, leader.getCurrentTerm(), log.getNextIndex());
             appending.run();
             var _ = log.appendEntry(entry).exceptionally(failure -> close(log, failure));
-            // A server is closed without its monitor.
+            // Check again: a server can be closed without holding its monitor.
             if (!leader.isRunning()) {
                 throw server.generateNotLeaderException();
             }

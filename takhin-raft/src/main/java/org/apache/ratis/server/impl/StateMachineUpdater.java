@@ -48,7 +48,7 @@ final class StateMachineUpdater {
 
     private volatile boolean failed;
 
-    /** Belongs to the thread once it has started. */
+    /** Accessed only by the updater thread once that thread has started. */
     private long appliedIndex;
 
     StateMachineUpdater(
@@ -139,7 +139,7 @@ final class StateMachineUpdater {
         while (appliedIndex < Math.min(committed, stopIndex.get()) && !reloadDue.get()) {
             var entry = log.get(appliedIndex + 1);
             if (entry == null) {
-                // A snapshot has replaced it, which is loaded next.
+                // A snapshot has replaced the entry, and is loaded next.
                 break;
             }
             apply(entry);

@@ -59,7 +59,7 @@ public final class Votes {
         }
     }
 
-    /** Returns to a configuration that Ratis has dropped, because a leader was sending the entries before it again. */
+    /** Restores a configuration that Ratis has dropped because a leader was resending the entries before it. */
     public static void restore(RaftServer.Division division, RaftConfiguration configuration) {
         var server = (RaftServerImpl) division;
         synchronized (server) {

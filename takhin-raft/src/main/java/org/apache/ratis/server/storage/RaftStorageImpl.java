@@ -83,11 +83,11 @@ public final class RaftStorageImpl implements RaftStorage, RaftStorageMetadataFi
 
     /**
      * Stores a configuration, so that its entry can be purged. After a failure, the next change stores it. An earlier
-     * one, from a replay or a repair, is ignored: with it, a replica whose log is incomplete could take itself for the
-     * only voter.
+     * configuration, from a replay or a repair, is ignored: with it, a replica whose log is incomplete could take
+     * itself for the only voter.
      */
     public synchronized void writeRaftConfiguration(LogEntryProto entry) {
-        // One that comes with a snapshot has no term; it is of the present leader's.
+        // A configuration that comes with a snapshot has no term, so it gets the current leader's term.
         var dated =
                 entry.getTerm() == 0 ? entry.toBuilder().setTerm(meta.term()).build() : entry;
         try {

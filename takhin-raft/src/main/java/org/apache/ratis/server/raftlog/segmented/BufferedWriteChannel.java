@@ -250,8 +250,9 @@ final class BufferedWriteChannel implements Closeable {
     }
 
     /**
-     * Truncates the file after its end marker, whose absence shows a later cut between two entries, and syncs it. Then
-     * marks it as closed in the header, so that damage to the last entries can be told from an incomplete write.
+     * Truncates the file after its end marker and syncs it; a missing marker reveals a later cut between two entries.
+     * Then marks the file as closed in the header, so that damage to the last entries can be distinguished from an
+     * incomplete write.
      */
     @Override
     public void close() throws IOException {

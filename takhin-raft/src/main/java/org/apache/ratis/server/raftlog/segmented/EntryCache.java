@@ -22,7 +22,7 @@ final class EntryCache {
     /** Covers several lagging readers. */
     private static final int READ_AHEAD_BYTES_MAX = 2 << 20;
 
-    /** The objects of an entry besides its content. */
+    /** Heap used per entry besides its content. */
     private static final int OVERHEAD_BYTES = 512;
 
     private final Entries appended = new Entries();
@@ -81,8 +81,8 @@ final class EntryCache {
     }
 
     /**
-     * Removes the synced entries that no reader is about to use. A reader that has to use the file keeps none, so a
-     * follower that is down costs no memory.
+     * Removes the synced entries that no reader is about to use. A reader that has to use the file keeps no entries in
+     * the cache, so a follower that is down costs no memory.
      *
      * @param readers the index that each reader needs next
      */

@@ -44,7 +44,9 @@ final class LogFiles {
                     path, Files.readAttributes(path, BasicFileAttributes.class).fileKey());
         }
 
-        /** A sync also succeeds in a file that was deleted, whose entries no start would find. */
+        /**
+         * Throws if the file was deleted or replaced. A sync would still succeed, but no start would find the entries.
+         */
         void requireInPlace() throws IOException {
             String change;
             try {

@@ -3,10 +3,10 @@ package org.apache.ratis.server.raftlog.segmented;
 import io.takhin.raft.EntryChecksum;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RatisForms;
-import io.takhin.raft.loss.LogDoubt;
 import io.takhin.raft.loss.LogIntegrity;
 import io.takhin.raft.loss.LogMarkFile;
 import io.takhin.raft.loss.LogReport;
+import io.takhin.raft.loss.SuspectedLoss;
 import io.takhin.raft.loss.VotingRule;
 import java.io.IOException;
 import java.util.List;
@@ -59,20 +59,22 @@ public final class LogGuard implements LogIntegrity {
     }
 
     @Override
-    public Optional<LogDoubt> doubt() {
-        return Optional.ofNullable(storage.meta().doubt());
+    public Optional<SuspectedLoss> suspectedLoss() {
+        return Optional.ofNullable(storage.meta().suspectedLoss());
     }
 
     /** Whether the replica may vote for a candidate with this last entry, if Raft's own rules allow that. */
     public boolean mayVoteFor(LogPosition candidate) {
         return contradicted == null
-                && doubt().map(doubt -> VotingRule.allows(doubt, candidate)).orElse(true);
+                && suspectedLoss()
+                        .map(suspectedLoss -> VotingRule.allows(suspectedLoss, candidate))
+                        .orElse(true);
     }
 
     /** The stored configuration, if the log has lost its entry. */
     public Optional<RaftConfiguration> lostConfiguration() {
         var meta = storage.meta();
-        return meta.doubt() == null
+        return meta.suspectedLoss() == null
                 ? Optional.empty()
                 : meta.configurationEntry()
                         .filter(entry -> RatisForms.position(entry).isAheadOf(last()))
@@ -87,16 +89,16 @@ public final class LogGuard implements LogIntegrity {
     @Override
     public LogReport report() {
         var division = Objects.requireNonNull(server);
-        // Read before the end of the log, which must include what they imply.
-        var doubt = doubt();
-        long ledTerm = doubt.isPresent() ? 0 : ledTerm();
+        // Read these values before the end of the log, which must include the entries that they imply.
+        var suspectedLoss = suspectedLoss();
+        long ledTerm = suspectedLoss.isPresent() ? 0 : ledTerm();
         var committed = committed();
         var last = last();
         var configuration = lostConfiguration().orElseGet(division::getRaftConf);
         return new LogReport(
                 RatisForms.nodeId(division.getId()),
                 last,
-                doubt.map(LogDoubt::atLeast).orElse(last).max(last),
+                suspectedLoss.map(SuspectedLoss::atLeast).orElse(last).max(last),
                 committed,
                 ledTerm,
                 configuration.getLogEntryIndex(),
@@ -107,8 +109,9 @@ public final class LogGuard implements LogIntegrity {
 
     @Override
     public void bound(LogPosition complete) throws IOException {
-        storage.change(meta ->
-                meta.doubt() == null ? meta : meta.withDoubt(meta.doubt().boundedBy(complete)));
+        storage.change(meta -> meta.suspectedLoss() == null
+                ? meta
+                : meta.withSuspectedLoss(meta.suspectedLoss().boundedBy(complete)));
     }
 
     @Override
@@ -116,8 +119,9 @@ public final class LogGuard implements LogIntegrity {
         marks.learned(committed(), ledTerm());
         storage.change(meta -> meta.withSnapshot(snapshot().index()));
         var synced = marks.mark().synced().max(snapshot());
-        storage.change(
-                meta -> meta.doubt() != null && VotingRule.allows(meta.doubt(), synced) ? meta.withDoubt(null) : meta);
+        storage.change(meta -> meta.suspectedLoss() != null && VotingRule.allows(meta.suspectedLoss(), synced)
+                ? meta.withSuspectedLoss(null)
+                : meta);
     }
 
     @Override
@@ -150,7 +154,8 @@ public final class LogGuard implements LogIntegrity {
      * @throws IOException if it can't, or an earlier check has failed
      */
     public void requireConsistent(long leaderTerm, Supplier<Stream<LogPosition>> entries) throws IOException {
-        // Ratis refuses an earlier leader. One whose own entry is committed here has passed before.
+        // Ratis refuses a leader of an earlier term. A leader with an entry committed on this replica has already
+        // passed this check.
         if (leaderTerm >= storage.meta().term()
                 && leaderTerm > marks.mark().committed().term()) {
             var committed = committed();
@@ -208,7 +213,8 @@ public final class LogGuard implements LogIntegrity {
         if (server == null) {
             return known;
         }
-        // A ready leader has appended an entry of its term, so an entry that was there before is of no later term.
+        // Read the term first: a ready leader has appended an entry of its term, so an entry that was there before is
+        // not of a later term.
         long term = last().term();
         return server.getInfo().isLeaderReady() ? Math.max(known, term) : known;
     }

@@ -106,7 +106,7 @@ public record SegmentScan(Path file, long first, LogPosition last, long fromByte
         return file.resolveSibling("log_" + first + "-" + last.index());
     }
 
-    /** The content of that file. */
+    /** The content of the file that {@code closedFile} names: the header and the usable entries. */
     public byte[] closedBytes() throws IOException {
         var bytes = new byte[Math.toIntExact(SegmentHeader.BYTES + toByte - fromByte)];
         try (var in = new RandomAccessFile(file.toFile(), "r")) {

@@ -92,7 +92,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
                 cache.loadSegment(path, false, listener);
             }
             if (!cache.isEmpty() && cache.getEndIndex() < snapshotted) {
-                // The snapshot was written before the log. New entries would leave a gap.
+                // The snapshot is ahead of the log, so new entries would leave a gap.
                 var _ = purgeTo(snapshotted);
             }
         }

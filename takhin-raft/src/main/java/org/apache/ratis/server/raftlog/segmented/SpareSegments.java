@@ -39,8 +39,8 @@ public final class SpareSegments {
     private SpareSegments() {}
 
     /**
-     * Renames a free file to {@code file}. The header is written and synced first: without it, old entries would count.
-     * The new name is durable once the caller has synced the directory.
+     * Renames a free file to {@code file}. The header is written and synced first: otherwise the file's old entries
+     * would be read as valid. The new name is durable once the caller has synced the directory.
      *
      * @return false if there is no free file
      */

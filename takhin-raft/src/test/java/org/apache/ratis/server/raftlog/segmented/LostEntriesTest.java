@@ -129,15 +129,18 @@ class LostEntriesTest {
 
             // Then
             var what = "round " + round + ": " + stop + ", " + file.getFileName() + " " + fault + ", "
-                    + log.guard().doubt();
+                    + log.guard().suspectedLoss();
             assertEquals(log.guard().last(), offline.end(), what);
-            assertEquals(log.guard().doubt().isPresent(), offline.doubt().isPresent(), what);
+            assertEquals(
+                    log.guard().suspectedLoss().isPresent(),
+                    offline.suspectedLoss().isPresent(),
+                    what);
             check(what, damage.isPresent(), !markLost && stop.compareTo(Stop.POWER_LOSS) < 0);
             if (markLost && !log.guard().last().equals(acknowledged())) {
                 assertTrue(
                         damage.isPresent()
                                 && log.guard()
-                                        .doubt()
+                                        .suspectedLoss()
                                         .orElseThrow()
                                         .atLeast()
                                         .isAheadOf(log.guard().last()),
@@ -145,13 +148,15 @@ class LostEntriesTest {
             }
             if (!markLost && (!file.equals(LogMark.file(current)) || stop != Stop.TORN_WRITE)) {
                 log.guard()
-                        .doubt()
-                        .ifPresent(doubt -> assertFalse(doubt.atLeast().isAheadOf(acknowledged()), what));
+                        .suspectedLoss()
+                        .ifPresent(suspectedLoss ->
+                                assertFalse(suspectedLoss.atLeast().isAheadOf(acknowledged()), what));
             }
             if (fault == Fault.NONE) {
                 assertEquals(Optional.empty(), damage, what);
                 assertEquals(acknowledged(), log.guard().last(), what);
-                assertEquals(stop == Stop.TORN_WRITE, log.guard().doubt().isPresent(), what);
+                assertEquals(
+                        stop == Stop.TORN_WRITE, log.guard().suspectedLoss().isPresent(), what);
             }
             catchUp(what);
         }
@@ -175,8 +180,9 @@ class LostEntriesTest {
         Files.write(current.resolve("log_inprogress_1"), new byte[0]);
 
         // Then
-        assertTrue(
-                OfflineLog.read(directory.resolve("raft"), 0, snapshot).doubt().isPresent());
+        assertTrue(OfflineLog.read(directory.resolve("raft"), 0, snapshot)
+                .suspectedLoss()
+                .isPresent());
     }
 
     @Test
@@ -199,7 +205,7 @@ class LostEntriesTest {
             assertEquals(
                     length < bytes.length,
                     OfflineLog.read(directory.resolve("raft"), 0, snapshot)
-                            .doubt()
+                            .suspectedLoss()
                             .isPresent(),
                     length + " bytes");
         }
@@ -226,7 +232,8 @@ class LostEntriesTest {
         log.guard().bound(acknowledged());
         log.guard().update();
         assertEquals(
-                log.guard().last().equals(acknowledged()), log.guard().doubt().isEmpty());
+                log.guard().last().equals(acknowledged()),
+                log.guard().suspectedLoss().isEmpty());
         for (int index = (int) snapshot.index() + 1; index < entries.size(); index++) {
             if (index > log.guard().last().index()) {
                 log.append(List.of(entries.get(index))).forEach(CompletableFuture::join);
@@ -242,7 +249,7 @@ class LostEntriesTest {
             }
             checkConfiguration(what + ", at entry " + index);
         }
-        assertEquals(Optional.empty(), log.guard().doubt());
+        assertEquals(Optional.empty(), log.guard().suspectedLoss());
     }
 
     private void checkConfiguration(String what) throws IOException {
