@@ -10,7 +10,7 @@ import java.util.List;
  * <pre>
  * Halving, Taking, Replacing ──► Serving ──► Retired, once it has no partitions
  *                                Serving ──► Taking, for a merge
- *                              any other ──► GivenUp ──► Retired, once its replacement has the partitions
+ *                              any other ──► Abandoned ──► Retired, once its replacement has the partitions
  * </pre>
  */
 public sealed interface DataGroupStage {
