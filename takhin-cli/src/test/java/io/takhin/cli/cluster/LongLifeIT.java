@@ -79,6 +79,9 @@ class LongLifeIT {
             }
 
             // Then
+            if (ROUNDS > 1) {
+                compactOffsetsAfterTheLastCopy();
+            }
             assertNoGrowthSince(young);
             assertServes(1);
             var backup = directory.resolve("backup.zip").toString();
@@ -126,10 +129,36 @@ class LongLifeIT {
                         .split(" "));
     }
 
+    /**
+     * A log keeps its tombstones for a minute after it was copied to a new node, which happens in each round. Only a
+     * later compaction removes them, and that needs new records.
+     */
+    private void compactOffsetsAfterTheLastCopy() throws Exception {
+        run(1, "topic", "alter", "__consumer_offsets", "-c", "min.cleanable.dirty.ratio=0");
+        Pause.of(Duration.ofMinutes(1));
+        for (int n = 0; n < 4; n++) {
+            createAndDelete(TOPICS_AT_ONCE);
+            Pause.of(Duration.ofSeconds(3));
+        }
+    }
+
     private void live(int elections, int topics) throws Exception {
         produce(1);
         run(1, "topic", "create", "own-data-group", "--replication-factor", "2");
         run(1, "topic", "delete", "own-data-group", "--yes");
+        createAndDelete(topics);
+        daemons.kill(third);
+        for (int left = elections; left > 0; left--) {
+            lead(2 - left % 2);
+        }
+        daemons.startRestored(third, data(third));
+        run(1, "remove-server", String.valueOf(third), "--yes", "--timeout", "2m");
+        daemons.kill(third);
+        DurableFiles.deleteTree(data(third));
+        addVoter(++third);
+    }
+
+    private void createAndDelete(int topics) throws Exception {
         // Idempotent producers are remembered for a while, which would hide other growth.
         var config = Map.<String, Object>of(
                 "bootstrap.servers",
@@ -147,15 +176,6 @@ class LongLifeIT {
                 }
             }
         }
-        daemons.kill(third);
-        for (int left = elections; left > 0; left--) {
-            lead(2 - left % 2);
-        }
-        daemons.startRestored(third, data(third));
-        run(1, "remove-server", String.valueOf(third), "--yes", "--timeout", "2m");
-        daemons.kill(third);
-        DurableFiles.deleteTree(data(third));
-        addVoter(++third);
     }
 
     /** Each topic gets a record, and a consumer group that has committed an offset. */
@@ -220,8 +240,12 @@ class LongLifeIT {
                     "ElectionRate$Group" -> 0;
             // The recent terms of both Raft groups, and the last removed nodes.
             case "LogPosition", "EntryChecksum" -> 4 * 512;
-            case "bytes of the largest snapshot" -> 20 * Math.min(512, 2L * ROUNDS * (ELECTIONS + 10L)) + 1000;
-            case "bytes of small files" -> 100;
+            // A snapshot also has the producer of each round, for a day.
+            case "bytes of the largest snapshot" ->
+                20 * Math.min(512, 2L * ROUNDS * (ELECTIONS + 10L)) + 1000 + 25L * ROUNDS;
+            case "IntTree" -> NOISE + ROUNDS;
+            // The last 32 data groups that the node has left.
+            case "bytes of small files" -> 100 + 5L * Math.min(32, ROUNDS);
             case "bytes of records" -> 100_000 + 1000L * ROUNDS;
             // Each of the three shards of Kafka's coordinator removes cleared references after 10,000 new ones.
             case "WeakReference" -> 32_000;

@@ -20,6 +20,9 @@ public final class HostedDataGroups {
 
     private static final int VERSION = 1;
 
+    /** The number of former replicas that are listed. Data groups are numbered in the order of their creation. */
+    private static final int LEFT_MAX = 32;
+
     private final Path directory;
     private Content content;
 
@@ -29,12 +32,14 @@ public final class HostedDataGroups {
      * @param version version of the format
      * @param open the numbers of the data groups with a replica here
      * @param left those that had one earlier: their new replicas must not vote before they have caught up
+     * @param forgottenBelow all data groups with a lower number count as left, although {@code left} may omit them
      * @param opening the group whose log is being created, if any
      */
     record Content(
             int version,
             List<Integer> open,
             List<Integer> left,
+            int forgottenBelow,
             @Nullable Integer opening) {
         Content {
             open = List.copyOf(open);
@@ -54,7 +59,7 @@ public final class HostedDataGroups {
                 file(directory)
                         .read()
                         .orElseGet(() -> new Content(
-                                VERSION, IntStream.range(0, dataGroups).boxed().toList(), List.of(), null)));
+                                VERSION, IntStream.range(0, dataGroups).boxed().toList(), List.of(), 0, null)));
     }
 
     /** Whether a node has other data groups than those that its cluster began with. */
@@ -67,9 +72,9 @@ public final class HostedDataGroups {
         return content.open;
     }
 
-    /** Whether this node never had a replica of a group. */
+    /** Whether this node is known to have never had a replica of a data group. */
     public synchronized boolean isFirst(int group) {
-        return !content.open.contains(group) && !content.left.contains(group);
+        return group >= content.forgottenBelow && !content.open.contains(group) && !content.left.contains(group);
     }
 
     /**
@@ -84,24 +89,27 @@ public final class HostedDataGroups {
 
     /** Records that the files of a replica are about to be created; survives a power loss on return. */
     public synchronized void opening(int group) throws IOException {
-        content = new Content(VERSION, content.open, content.left, group);
+        content = new Content(VERSION, content.open, content.left, content.forgottenBelow, group);
         write();
     }
 
     /** Records that the node has a replica, before it can acknowledge anything; survives a power loss on return. */
     public synchronized void opened(int group) throws IOException {
         if (!content.open.contains(group)) {
-            content = new Content(VERSION, with(content.open, group), content.left, null);
+            content = new Content(VERSION, with(content.open, group), content.left, content.forgottenBelow, null);
             write();
         }
     }
 
     /** Records that the node has no replica any more; survives a power loss on return. */
     public synchronized void left(int group) throws IOException {
+        var earlier = content.left.stream().filter(other -> other != group).toList();
+        boolean isFull = earlier.size() >= LEFT_MAX;
         content = new Content(
                 VERSION,
                 content.open.stream().filter(open -> open != group).toList(),
-                with(content.left, group),
+                with(isFull ? earlier.subList(1, earlier.size()) : earlier, group),
+                isFull ? Math.max(content.forgottenBelow, earlier.getFirst() + 1) : content.forgottenBelow,
                 content.opening);
         write();
     }
