@@ -335,6 +335,10 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
         var connection = count == 0 ? rpc.heartbeatsTo(getFollowerId()).get() : entries.get();
         var message =
                 startsAtUnconfirmedEntry(request) ? SharedEntry.withPrevious(request, getRaftLog()::get) : request;
+        if (!isRunning()) {
+            // A new leader may have replaced entries while the request was built, see stopAsync.
+            return;
+        }
         var sent = track(request);
         int bytes = request.getSerializedSize();
         var _ = connection
@@ -405,12 +409,17 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
         LOG.atDebug().addKeyValue("appender", this).setCause(e).log("A follower is unreachable");
     }
 
+    /**
+     * A leader that steps down waits up to five seconds for the result while it holds the server's monitor. The
+     * appender's thread may need that monitor to end, and the server answers no peer meanwhile. So such a caller does
+     * not wait; instead, {@link #send} drops a request that was not complete before this call.
+     */
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
         var stopped = super.stopAsync();
         // The thread may be blocked on a follower that does not read.
         entries.close();
         wake();
-        return stopped;
+        return Thread.holdsLock(getServer()) ? CompletableFuture.completedFuture(LifeCycle.State.CLOSING) : stopped;
     }
 }

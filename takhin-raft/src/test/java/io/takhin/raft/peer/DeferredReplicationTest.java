@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.AbstractOwnableSynchronizer;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.RaftConfigKeys;
@@ -30,6 +31,8 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.impl.SteppingDown;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -106,6 +109,25 @@ class DeferredReplicationTest {
     void stop() throws IOException {
         for (var server : servers.reversed()) {
             server.close();
+        }
+    }
+
+    @Test
+    void aLeaderStepsDownWithoutWaitingForItsAppenders() throws IOException {
+        var appender = Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().contains("PeerAppender"))
+                .findFirst()
+                .orElseThrow();
+        try (var _ = ((RaftLogBase) leader.getRaftLog()).writeLock()) {
+            // Given: an appender that waits for a lock of the thread that steps down
+            await(() -> {
+                boolean blocked = LockSupport.getBlocker(appender) instanceof AbstractOwnableSynchronizer;
+                LockSupport.unpark(appender);
+                return blocked;
+            });
+
+            // When, then
+            assertFalse(SteppingDown.waitsUnderTheMonitor(leader));
         }
     }
 
