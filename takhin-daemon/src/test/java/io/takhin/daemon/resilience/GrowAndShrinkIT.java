@@ -13,6 +13,7 @@ import io.takhin.testing.Tally;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -29,8 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster grows from one node to five and shrinks to one, under load, and a node is killed during each change. With
- * five nodes, a planned restart typically delays records less than a kill. The medians over the nodes are compared,
- * because each node has one full collection of up to a second, which can fall into any restart.
+ * five nodes, no record may wait longer during a rolling restart than during kills.
  */
 @ExtendWith(OneAtATime.class)
 @Tag("soak")
@@ -94,7 +94,7 @@ class GrowAndShrinkIT {
                     () -> operator.call(AdminMethods.HEALTH, new Health.Request())
                             .problems()
                             .isEmpty());
-            assertTrue(median(restarts.plannedMs) <= median(restarts.killedMs), restarts::toString);
+            assertTrue(Collections.max(restarts.plannedMs) <= Collections.max(restarts.killedMs), restarts::toString);
             Tally.print(2 * (NODES - 1), records.acknowledged());
         }
     }
@@ -127,10 +127,6 @@ class GrowAndShrinkIT {
                         .allMatch(partition -> partition.replicas().size() == wanted
                                 && partition.inSync().size() == wanted
                                 && members.containsAll(partition.replicas())));
-    }
-
-    private static long median(List<Long> values) {
-        return values.stream().sorted().toList().get(values.size() / 2);
     }
 
     /** The longest wait of a record for each node. */
