@@ -227,7 +227,7 @@ public final class DirectoryReset {
         return TakhinException.of(
                         ErrorCode.REFUSED, directory + " may have the last copy of acknowledged records: " + missing)
                 .withHint(
-                        NodeFiles.isOnlyNode(directory)
+                        !RemovedMark.isIn(directory) && NodeFiles.isOnlyNode(directory)
                                 ? "it is the only node of its cluster. To add it to another one, rename the directory"
                                         + " and start the node with an empty one; takhin node restore-topic reads the"
                                         + " records from the renamed directory"

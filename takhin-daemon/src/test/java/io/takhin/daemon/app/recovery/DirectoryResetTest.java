@@ -75,9 +75,24 @@ class DirectoryResetTest {
 
         // Then
         assertEquals(ErrorCode.REFUSED, refused.error().code());
+        assertTrue(refused.error().hint().startsWith("start the other nodes"), refused.error()::toString);
         assertTrue(content().containsAll(List.of("logs", "removed.json")));
         var kept = DirectoryReset.reset(directory, true, false).kept();
         assertEquals("a record", Files.readString(kept.resolve("logs/id/orders-0/0.log")));
+    }
+
+    @Test
+    void advisesToRenameTheDirectoryOfAnOnlyNode() throws IOException {
+        // Given
+        create("logs/id/orders-0/0.log");
+        Files.writeString(directory.resolve("logs/id/orders-0/0.log"), "a record");
+
+        // When
+        var refused = assertThrows(TakhinException.class, () -> DirectoryReset.reset(directory, true, false));
+
+        // Then
+        assertTrue(refused.error().hint().contains("rename the directory"), refused.error()::toString);
+        assertTrue(content().contains("logs"));
     }
 
     @Test
