@@ -72,7 +72,7 @@ final class LogCommits {
 
     @SuppressWarnings(
             "ReferenceEquality") // Compares by identity: manifests are immutable, and comparing their content would be
-                                 // slow.
+    // slow.
     boolean isStored(Manifest manifest) {
         return manifest == stored() && failure == null && removed.isEmpty();
     }
