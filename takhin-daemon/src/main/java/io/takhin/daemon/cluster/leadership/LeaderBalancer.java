@@ -95,13 +95,10 @@ public final class LeaderBalancer {
         var now = metadata.control();
         var own = condition.get();
         boolean leaves = now.drained().contains(self()) || !canLead(own);
-        // Balancing pauses during a split, which changes the preferred leaders with each new data group while clients
-        // are still backing off from the previous step.
-        boolean held =
-                now.change() != null || now.placement().isSplitting() || clock.millis() < now.leadersHeldUntilMs();
         elections.retain(groups.all().map(RaftGroupMember::name).collect(Collectors.toSet()));
         // The candidates of all Raft groups are queried at once, so that a slow member causes only one delay.
         var found = new LinkedHashMap<RaftGroupMember<?>, CompletableFuture<Optional<Integer>>>();
+        var toPreferred = new LinkedHashMap<RaftGroupMember<?>, CompletableFuture<Optional<Integer>>>();
         for (var group : groups.all().toList()) {
             long nowMs = clock.millis();
             boolean unsteady =
@@ -117,14 +114,26 @@ public final class LeaderBalancer {
             } else if (!own.isFitToLead()) {
                 var fit = others(group).stream().filter(monitor::hasAllReplicas).toList();
                 found.put(group, successors.first(group, fit));
-            } else if (!held && !unsteady && group instanceof DataGroupMember data && !isMoving(data)) {
+            } else if (!isPaused() && !unsteady && group instanceof DataGroupMember data && !isMoving(data)) {
                 preferred(group)
                         .filter(to ->
                                 to != self() && candidates(group, STEADY_MS).contains(to) && isComplete(to, group))
-                        .ifPresent(to -> found.put(group, successors.first(group, List.of(to))));
+                        .ifPresent(to -> toPreferred.put(group, successors.first(group, List.of(to))));
             }
         }
         found.forEach((group, successor) -> successor.join().ifPresent(to -> move(group, to)));
+        // An operator may have chosen this node as the leader while the preferred node was being queried.
+        toPreferred.forEach(
+                (group, successor) -> successor.join().filter(_ -> !isPaused()).ifPresent(to -> move(group, to)));
+    }
+
+    /**
+     * Whether transfers to preferred leaders are paused: after an operator's transfer, during a membership change, and
+     * during a split, which changes the preferred leaders with each new data group.
+     */
+    private boolean isPaused() {
+        var now = metadata.control();
+        return now.change() != null || now.placement().isSplitting() || clock.millis() < now.leadersHeldUntilMs();
     }
 
     /**
