@@ -10,13 +10,12 @@
   <description>A replicated log that one person can operate.</description>
 
   <modules>
-    <module>format</module>
+    <module>.mvn/format</module>
+    <module>testkit/junit</module>
+    <module>testkit/testing</module>
     <module>takhin-common</module>
-    <module>takhin-schema</module>
-    <module>takhin-junit</module>
-    <module>takhin-testing</module>
-    <module>takhin-s3</module>
-    <module>takhin-raft</module>
+    <module>takhin-common/schema</module>
+    <module>takhin-common/s3</module>
     <module>takhin-daemon</module>
     <module>takhin-cli</module>
   </modules>
@@ -99,8 +98,106 @@
       </dependency>
       <dependency>
         <groupId>io.takhin</groupId>
-        <artifactId>takhin-daemon</artifactId>
+        <artifactId>takhin-core</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-storage</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-security</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-direct</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-mirror</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-app</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-storage</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-security</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-direct</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-cluster</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-kafka</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-admin</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-app</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.takhin</groupId>
@@ -138,6 +235,11 @@
         <scope>import</scope>
       </dependency>
 
+      <dependency>
+        <groupId>com.yammer.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>${version.metrics}</version>
+      </dependency>
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
@@ -859,6 +961,28 @@
         <test.jit>-XX:TieredStopAtLevel=4</test.jit>
       </properties>
     </profile>
+    <!-- Runs the tests of a clone that `mvn package -DskipTests` has just built, without compiling or checking it again. -->
+    <profile>
+      <id>built</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The example application, with the extension and the program of this clone. -->
     <profile>
       <id>examples</id>
@@ -889,9 +1013,10 @@
           <name>!quick</name>
         </property>
       </activation>
-      <!-- Not among the other modules, so that the launcher's build does not download Testcontainers. -->
+      <!-- Not among the other modules, so that the launcher's build does not download Testcontainers and JMH. -->
       <modules>
-        <module>takhin-testcontainers</module>
+        <module>testkit/testcontainers</module>
+        <module>bench/java</module>
       </modules>
       <properties>
         <!-- Every check that Error Prone makes by default counts, as -Werror makes its warnings errors. Off:
@@ -924,7 +1049,8 @@
                         <exclude>org.apache.ratis:ratis-common</exclude>
                         <exclude>org.apache.ratis:ratis-server</exclude>
                         <exclude>org.apache.ratis:ratis-server-api</exclude>
-                        <exclude>com.yammer.metrics:metrics-core</exclude>
+                        <exclude>com.yammer.metrics:metrics-core:*:*:compile</exclude>
+                        <exclude>com.yammer.metrics:metrics-core:*:*:runtime</exclude>
                         <!-- Reports use to its maker. -->
                         <exclude>net.openhft:chronicle-analytics</exclude>
                         <!-- Second logging systems. -->

@@ -7,7 +7,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 
 cd "$bench_root"
-mvn -q -B -pl takhin-daemon -am test-compile dependency:build-classpath -DincludeScope=test -Dmdep.outputFile="$bench_dir/class-path"
+./mvnw -q -B -pl bench/java -am -DskipTests package dependency:build-classpath -DincludeScope=test -Dmdep.outputFile="$bench_dir/class-path"
 mapfile -t options < <(grep -v '^#' packaging/jvm/access.jvm)
-"$java" "${options[@]}" -cp "takhin-daemon/target/test-classes:takhin-daemon/target/classes:$(<"$bench_dir/class-path")" org.openjdk.jmh.Main \
+"$java" "${options[@]}" -cp "bench/java/target/test-classes:$(<"$bench_dir/class-path")" org.openjdk.jmh.Main \
   -jvmArgsAppend "-Djava.io.tmpdir=$bench_dir" "$@"

@@ -13,7 +13,7 @@ runs=${1:-5} clusters=${2:-4}
 "$takhin" version >/dev/null # builds if necessary
 kafka_jars test-kit
 mkdir "$bench_dir/classes"
-"${java%/java}/javac" -proc:none -d "$bench_dir/classes" -cp "$kafka_lib/*" -sourcepath "$bench_root/takhin-junit/src/main/java" \
+"${java%/java}/javac" -proc:none -d "$bench_dir/classes" -cp "$kafka_lib/*" -sourcepath "$bench_root/testkit/junit/src/main/java" \
   "$bench_root/bench/FirstRecord.java"
 
 for ((run = 1; run <= runs; run++)); do

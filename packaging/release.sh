@@ -25,7 +25,7 @@ grep -q '^## \[Unreleased\]$' CHANGELOG.md || die 'CHANGELOG.md has no section [
 (packaging=$root/packaging && source packaging/steps/settings.sh && release=yes && check_runtime)
 
 set_version() {
-  sed -i "/<artifactId>takhin<\/artifactId>/{n;s:>[^<]*<:>$1<:}" pom.xml ./*/pom.xml
+  sed -i -E "/<artifactId>takhin(-daemon)?<\/artifactId>/{n;s:<version>[^<]*<:<version>$1<:}" {,.mvn/*/,*/,*/*/}pom.xml
   sed -i "s:<takhin.version>[^<]*:<takhin.version>$1:" examples/*/pom.xml
 }
 

@@ -36,12 +36,12 @@ begin_artifact() { # NAME
 
 say 'the Maven artifacts'
 plugins=org.apache.maven.plugins
-mvn -B -q -DskipTests -Ddoclint=none -pl takhin-junit,takhin-testcontainers -am package \
+./mvnw -B -q -DskipTests -Ddoclint=none -pl testkit/junit,testkit/testcontainers -am package \
   $plugins:maven-source-plugin:3.4.0:jar-no-fork $plugins:maven-javadoc-plugin:3.12.0:jar >&2
 for module in takhin-junit takhin-testcontainers; do
   begin_artifact $module
   for kind in '' -sources -javadoc; do
-    cp "$module/target/$module-$(pom_value version)$kind.jar" "$directory/$module-$version$kind.jar"
+    cp "testkit/${module#takhin-}/target/$module-$(pom_value version)$kind.jar" "$directory/$module-$version$kind.jar"
   done
 done
 begin_artifact takhin-program

@@ -18,7 +18,7 @@
     </dependency>
     <dependency>
       <groupId>io.takhin</groupId>
-      <artifactId>takhin-daemon</artifactId>
+      <artifactId>takhin-app</artifactId>
     </dependency>
     <!-- Loaded as a service when consume decodes. -->
     <dependency>

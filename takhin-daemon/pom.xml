@@ -8,12 +8,25 @@
     <version>0.2.0-SNAPSHOT</version>
   </parent>
   <artifactId>takhin-daemon</artifactId>
+  <packaging>pom</packaging>
   <name>takhin-daemon</name>
-  <description>The daemon: topic logs, consensus, the Kafka and admin listeners.</description>
+  <description>The daemon: a core with its ports, the adapters, and the application that wires them.</description>
 
-  <properties>
-    <javac.jit>-XX:TieredStopAtLevel=4</javac.jit>
-  </properties>
+  <!-- The main code of an adapter depends on no other adapter. Its tests may use the modules before it in this list. -->
+  <modules>
+    <module>core</module>
+    <module>protocol</module>
+    <module>raft</module>
+    <module>storage</module>
+    <module>security</module>
+    <module>direct</module>
+    <module>cluster</module>
+    <module>kafka</module>
+    <module>admin</module>
+    <module>backup</module>
+    <module>mirror</module>
+    <module>app</module>
+  </modules>
 
   <dependencies>
     <dependency>
@@ -21,111 +34,8 @@
       <artifactId>takhin-common</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.takhin</groupId>
-      <artifactId>takhin-raft</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-clients</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-storage</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-storage-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-server-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-coordinator-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-group-coordinator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-group-coordinator-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-transaction-coordinator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-share-coordinator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka_2.13</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-metadata</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bitbucket.b_c</groupId>
-      <artifactId>jose4j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>net.openhft</groupId>
-      <artifactId>chronicle-map</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.pcollections</groupId>
-      <artifactId>pcollections</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>jul-to-slf4j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-    </dependency>
-    <!-- The services that takhin-cli has at run time. -->
-    <dependency>
-      <groupId>io.takhin</groupId>
-      <artifactId>takhin-schema</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.takhin</groupId>
-      <artifactId>takhin-s3</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.takhin</groupId>
@@ -133,43 +43,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-tools</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-tools-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-streams</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>connect-runtime</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>connect-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>connect-json</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>connect-file</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>connect-transforms</artifactId>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -177,372 +52,32 @@
       <artifactId>system-stubs-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.module</groupId>
-      <artifactId>jackson-module-blackbird</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.maven</groupId>
-      <artifactId>maven-artifact</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.deque.html.axe-core</groupId>
-      <artifactId>selenium</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <filtering>true</filtering>
-        <excludes>
-          <exclude>**/ui/**</exclude>
-        </excludes>
-      </resource>
-      <resource>
-        <directory>src/main/resources</directory>
-        <includes>
-          <include>**/ui/**</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
+      <!-- Tests use the fakes and fixtures of the modules before theirs. A build without tests needs these jars too, though empty. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- Most of these tests wait for elections, and each has its own ports and directories. -->
           <forkCount>2</forkCount>
-          <!-- The longest tests are in the package resilience. If they came last, one process would wait for the other. -->
-          <runOrder>reversealphabetical</runOrder>
-          <excludes>
-            <exclude>**/HostileUsersIT.java</exclude>
-          </excludes>
         </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.openjdk.jmh</groupId>
-                  <artifactId>jmh-generator-annprocess</artifactId>
-                  <version>${version.jmh}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- What Kafka's own command line tools need besides: in a directory, as their logging must not get into takhin's. -->
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>Kafka's tools</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/kafka-tools</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka_2.13</artifactId>
-                  <version>${version.kafka}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-server</artifactId>
-                  <version>${version.kafka}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-share-coordinator</artifactId>
-                  <version>${version.kafka}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.scala-lang</groupId>
-                  <artifactId>scala-library</artifactId>
-                  <version>2.13.18</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.scala-lang</groupId>
-                  <artifactId>scala-reflect</artifactId>
-                  <version>2.13.18</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>com.typesafe.scala-logging</groupId>
-                  <artifactId>scala-logging_2.13</artifactId>
-                  <version>3.9.6</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>net.sourceforge.argparse4j</groupId>
-                  <artifactId>argparse4j</artifactId>
-                  <version>0.7.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>commons-validator</groupId>
-                  <artifactId>commons-validator</artifactId>
-                  <version>1.10.1</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.logging.log4j</groupId>
-                  <artifactId>log4j-api</artifactId>
-                  <version>2.25.4</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.logging.log4j</groupId>
-                  <artifactId>log4j-core</artifactId>
-                  <version>2.25.4</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-          <!-- The libraries of the web UI, with their licences and names for packages. With includes for single artifacts, Maven would not unpack them again after their files were deleted. -->
-          <execution>
-            <id>page</id>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>unpack</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
-              <includes>**/dist/preact.min.js,**/hooks.umd.js,**/uPlot.iife.min.js,**/uPlot.min.css,**/LICENSE,**/pom.properties</includes>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
-                  <artifactId>preact</artifactId>
-                  <version>10.27.2</version>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>.*/preact\.min\.js</pattern>
-                      <replacement>io/takhin/daemon/admin/ui/preact.js</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>.*/hooks\.umd\.js</pattern>
-                      <replacement>io/takhin/daemon/admin/ui/preact-hooks.js</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>.*/LICENSE</pattern>
-                      <replacement>META-INF/LICENSE-preact</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  </fileMappers>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.webjars.npm</groupId>
-                  <artifactId>uplot</artifactId>
-                  <version>1.6.30</version>
-                  <fileMappers>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>.*/uPlot[^/]*(\.js|\.css)</pattern>
-                      <replacement>io/takhin/daemon/admin/ui/uplot$1</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                      <pattern>.*/LICENSE</pattern>
-                      <replacement>META-INF/LICENSE-uplot</replacement>
-                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
-                  </fileMappers>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-          <!-- Old releases of Kafka's Java client, which CompatibilityIT runs. -->
-          <execution>
-            <id>old Kafka clients</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/kafka-clients</outputDirectory>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-clients</artifactId>
-                  <version>2.8.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.kafka</groupId>
-                  <artifactId>kafka-clients</artifactId>
-                  <version>3.7.2</version>
-                </artifactItem>
-              </artifactItems>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Chronicle Map would compile this class at each first map of a process, which takes a second or more. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>generate Chronicle Map's state class</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>java</executable>
-              <arguments>
-                <argument>@${root.dir}/packaging/jvm/access.jvm</argument>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-classpath</argument>
-                <classpath/>
-                <argument>${project.basedir}/src/build/java/GenerateMapState.java</argument>
-                <argument>${project.build.outputDirectory}</argument>
-                <argument>${version.chronicle-map}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <!-- HostileUsersIT uses all cores and limits how long a producer waits, so no other test may run beside it. With it.test, the usual execution runs it. -->
-    <profile>
-      <id>alone</id>
-      <activation>
-        <property>
-          <name>!it.test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>alone</id>
-                <goals>
-                  <goal>integration-test</goal>
-                </goals>
-                <configuration>
-                  <forkCount>1</forkCount>
-                  <includes>
-                    <include>**/HostileUsersIT.java</include>
-                  </includes>
-                  <excludes combine.self="override"/>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Every release of Kafka's Java client, for -Dtakhin.compatibility=full. -->
-    <profile>
-      <id>compatibility</id>
-      <activation>
-        <property>
-          <name>takhin.compatibility</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>all Kafka clients</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <configuration>
-                  <outputDirectory>${project.build.directory}/kafka-clients</outputDirectory>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>3.0.2</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>3.1.2</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>3.2.3</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>3.3.2</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>3.4.1</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>3.5.2</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>3.6.2</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>3.8.1</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>3.9.1</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>4.0.1</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>4.1.1</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>4.2.0</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>4.3.1</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.kafka</groupId>
-                      <artifactId>kafka-clients</artifactId>
-                      <version>4.4.0</version>
-                    </artifactItem>
-                  </artifactItems>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -36,7 +36,7 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, check-latest: true}
-      - run: /bin/bash packaging/examples/quickstart.sh
+      - run: /bin/bash examples/quickstart.sh
   packages:
     strategy:
       fail-fast: false
@@ -53,7 +53,7 @@ jobs:
       - run: sudo packaging/test/install.sh
       - run: packaging/test/compose.sh
       - run: >-
-          sudo --preserve-env=JAVA_HOME mvn -B verify -pl takhin-testcontainers -am -Dtakhin.image=takhin:tested
+          sudo --preserve-env=JAVA_HOME mvn -B verify -pl testkit/testcontainers -am -Dtakhin.image=takhin:tested
           -Dit.test=TakhinContainerIT -Dfailsafe.failIfNoSpecifiedTests=false
       - if: github.ref_type == 'tag'
         uses: actions/upload-artifact@v4

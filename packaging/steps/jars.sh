@@ -9,8 +9,8 @@ run_maven() {
     flock 9
     cd "$root"
     # Also delete the classes: Maven keeps those of deleted sources and resources.
-    rm -rf takhin-*/target/quick/classes takhin-cli/target/quick/{lib,sources,sbom.json}
-    mvn -q -B -Dstyle.color=never -Dquick -Prelease package >&2 </dev/null 9>&-
+    rm -rf takhin-*/{,*/}target/quick/classes takhin-cli/target/quick/{lib,sources,sbom.json}
+    ./mvnw -q -B -Dstyle.color=never -Dquick -Prelease package >&2 </dev/null 9>&-
     copy_jars takhin-cli/target/quick
   ) 9>"$root/target/app/lock"
 }

@@ -15,7 +15,7 @@ die() {
   exit 1
 }
 
-for tool in mvn gcc make ld strip tar gzip flock; do
+for tool in gcc make ld strip tar gzip flock; do
   command -v "$tool" >/dev/null || die "$tool is missing: apt-get install maven gcc make binutils zlib1g-dev"
 done
 

@@ -32,7 +32,7 @@ class ClientPackageIT {
     private static final Path PACKAGING = Path.of("..", "packaging").toAbsolutePath();
 
     /** The modules' own classes, as jars or directories. */
-    private static final Pattern MODULES = Pattern.compile(".*/(takhin-|dev/)(cli|common|s3|schema)([-/.].*)?");
+    private static final Pattern MODULES = Pattern.compile(".*/takhin-(cli|common)([-/.].*)?");
 
     private static final String WITHOUT_PROC = "mount -t tmpfs none /proc && exec \"$@\"";
 

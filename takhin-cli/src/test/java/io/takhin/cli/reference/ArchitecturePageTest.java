@@ -3,6 +3,7 @@ package io.takhin.cli.reference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.takhin.testing.Clone;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,13 +11,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that all classes in ARCHITECTURE.md, CONTRIBUTING.md and docs/design.md exist, and that the first names every
- * package of the daemon.
+ * Checks that all classes in ARCHITECTURE.md, CONTRIBUTING.md, docs/design.md and the READMEs of the daemon's modules
+ * exist, and that the first names every package of the daemon.
  */
 class ArchitecturePageTest {
 
@@ -33,8 +36,16 @@ class ArchitecturePageTest {
         page = Files.readString(ROOT.resolve("ARCHITECTURE.md"));
     }
 
+    /** The README of the Raft module is left out, because it names classes of Ratis. */
+    static Stream<String> pages() {
+        var modules = Clone.modules().stream()
+                .filter(module -> module.startsWith(Clone.file("takhin-daemon")) && !module.endsWith("raft"))
+                .map(module -> Clone.ROOT.relativize(module) + "/README.md");
+        return Stream.concat(Stream.of("ARCHITECTURE.md", "CONTRIBUTING.md", "docs/design.md"), modules);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"ARCHITECTURE.md", "CONTRIBUTING.md", "docs/design.md"})
+    @MethodSource("pages")
     void everyClassThatItNamesExists(String name) throws IOException {
         // Given
         var text = Files.readString(ROOT.resolve(name));
@@ -90,13 +101,14 @@ class ArchitecturePageTest {
     @Test
     void everyPackageOfTheDaemonIsNamed() throws IOException {
         // Given
-        var daemon = ROOT.resolve("takhin-daemon/src/main/java/io/takhin/daemon");
+        var daemon = "/src/main/java/io/takhin/daemon/";
 
         // When
         var missing = sources("src/main/java").stream()
-                .filter(file -> file.startsWith(daemon))
-                .map(file -> daemon.relativize(file.getParent()))
-                .filter(path -> !path.toString().isEmpty() && !isNamed(path))
+                .map(file -> file.getParent().toString())
+                .filter(directory -> directory.contains(daemon))
+                .map(directory -> Path.of(directory.substring(directory.indexOf(daemon) + daemon.length())))
+                .filter(path -> !isNamed(path))
                 .map(Path::toString)
                 .collect(Collectors.toCollection(TreeSet::new));
 
@@ -110,15 +122,9 @@ class ArchitecturePageTest {
                 || page.contains("`" + path.toString().replace('/', '.') + "`");
     }
 
-    private static Set<Path> sources(String directory) throws IOException {
-        var files = new TreeSet<Path>();
-        for (var module : new String[] {
-            "takhin-common", "takhin-raft", "takhin-daemon", "takhin-cli", "takhin-junit", "takhin-testing"
-        }) {
-            try (var found = Files.walk(ROOT.resolve(module).resolve(directory))) {
-                found.filter(file -> file.toString().endsWith(".java")).forEach(files::add);
-            }
-        }
-        return files;
+    private static Set<Path> sources(String directory) {
+        return Clone.modules().stream()
+                .flatMap(module -> Clone.sources(module.resolve(directory)).stream())
+                .collect(Collectors.toSet());
     }
 }

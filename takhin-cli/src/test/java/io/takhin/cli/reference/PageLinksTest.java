@@ -3,6 +3,7 @@ package io.takhin.cli.reference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.testing.Clone;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that links between the pages of the repository lead to a file and, if they name one, to a heading. */
@@ -54,13 +56,14 @@ class PageLinksTest {
 
     private static List<Path> pages() throws IOException {
         var pages = new ArrayList<Path>();
-        for (var directory : List.of("docs", "bench", "takhin-raft/upstream")) {
+        for (var directory : List.of("docs", "bench", "takhin-daemon/raft/upstream")) {
             try (var files = Files.walk(ROOT.resolve(directory))) {
                 files.filter(PageLinksTest::isPage).forEach(pages::add);
             }
         }
-        for (var directory : List.of("", "takhin-raft")) {
-            try (var files = Files.list(ROOT.resolve(directory))) {
+        for (var directory :
+                Stream.concat(Stream.of(ROOT), Clone.modules().stream()).toList()) {
+            try (var files = Files.list(directory)) {
                 files.filter(PageLinksTest::isPage).forEach(pages::add);
             }
         }
