@@ -22,6 +22,14 @@ for home in "${JAVA_HOME:-}" "${JAVA25_HOME:-}" /usr/lib/jvm/*; do
 done
 [[ -n ${java:-} ]] || die "A JDK 25 is needed: install one under /usr/lib/jvm or name it in JAVA_HOME."
 
+# bench_java [OPTION...] CLASS ARGUMENT...: builds the module bench/java, and runs a class with its class path in the clone's top directory.
+bench_java() (
+  cd "$bench_root"
+  ./mvnw -q -B -pl bench/java -am -DskipTests package dependency:build-classpath -DincludeScope=test -Dmdep.outputFile="$bench_dir/class-path" >&2
+  mapfile -t options < <(grep -v '^#' packaging/jvm/access.jvm)
+  exec "$java" "${options[@]}" -cp "$bench_root/bench/java/target/test-classes:$(<"$bench_dir/class-path")" "$@"
+)
+
 # start_takhin PORT [OPTION...]: Raft on PORT+1 to 3, Kafka on +11 to 13, admin on +21 to 23; does not wait. @ in an option is the node's id.
 start_takhin() {
   local id port=$1 voters=''

@@ -6,8 +6,4 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 
-cd "$bench_root"
-./mvnw -q -B -pl bench/java -am -DskipTests package dependency:build-classpath -DincludeScope=test -Dmdep.outputFile="$bench_dir/class-path"
-mapfile -t options < <(grep -v '^#' packaging/jvm/access.jvm)
-"$java" "${options[@]}" -cp "bench/java/target/test-classes:$(<"$bench_dir/class-path")" org.openjdk.jmh.Main \
-  -jvmArgsAppend "-Djava.io.tmpdir=$bench_dir" "$@"
+bench_java org.openjdk.jmh.Main -jvmArgsAppend "-Djava.io.tmpdir=$bench_dir" "$@"

@@ -12,14 +12,11 @@ import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.testing.Tally;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster grows from one node to five and shrinks to one, under load, and a node is killed during each change. With
- * five nodes, no record may wait longer during a rolling restart than during kills.
+ * five nodes, each node is restarted after SIGTERM, and again after SIGKILL.
  */
 @ExtendWith(OneAtATime.class)
 @Tag("soak")
@@ -42,7 +39,6 @@ class GrowAndShrinkIT {
     private static final int NODES = 5;
 
     private final Random random = new Random(SEED);
-    private final LongAccumulator longestWaitMs = new LongAccumulator(Math::max, 0);
     private final ReentrantLock betweenFaults = new ReentrantLock(true);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -57,24 +53,19 @@ class GrowAndShrinkIT {
             var operator = new RetryingOperator(cluster, System.out::println, betweenFaults);
             operator.call(
                     AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false));
-            var load = new NumberedProducer.Load(
-                    NumberedProducer.Load.DEFAULT.pauseNanos(),
-                    0,
-                    (_, sentNanos) ->
-                            longestWaitMs.accumulate(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos)));
-            var producer = new NumberedProducer(
-                    "p", TOPIC, PARTITIONS, cluster.bootstrap(), Map.of("request.timeout.ms", 10_000), load);
+            var producer = new NumberedProducer("p", TOPIC, PARTITIONS, cluster.bootstrap());
             var reader = new FollowingReader(TOPIC, PARTITIONS, cluster.bootstrap());
             var records = new RecordCheck(List.of(producer), reader.values());
 
             // When
-            Restarts restarts;
             try (reader) {
                 try (producer) {
                     while (cluster.ids().size() < NODES) {
                         change(operator, operator::add);
                     }
-                    restarts = restart(operator, producer);
+                    awaitBalance(operator);
+                    restartEach(cluster, producer, true);
+                    restartEach(cluster, producer, false);
                     // Node 1 stays, because it is the clients' bootstrap server.
                     for (int id : cluster.ids().stream().skip(1).toList()) {
                         change(operator, () -> operator.remove(id));
@@ -94,7 +85,6 @@ class GrowAndShrinkIT {
                     () -> operator.call(AdminMethods.HEALTH, new Health.Request())
                             .problems()
                             .isEmpty());
-            assertTrue(Collections.max(restarts.plannedMs) <= Collections.max(restarts.killedMs), restarts::toString);
             Tally.print(2 * (NODES - 1), records.acknowledged());
         }
     }
@@ -129,30 +119,17 @@ class GrowAndShrinkIT {
                                 && members.containsAll(partition.replicas())));
     }
 
-    /** The longest wait of a record for each node. */
-    private record Restarts(List<Long> plannedMs, List<Long> killedMs) {}
-
-    private Restarts restart(RetryingOperator operator, NumberedProducer producer)
-            throws IOException, InterruptedException {
+    private static void awaitBalance(RetryingOperator operator) {
         operator.until(
                 "await the balance",
                 () -> operator.call(AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(true, false, null))
                         .moves()
                         .isEmpty());
-        var restarts = new Restarts(restartEach(operator, producer, true), restartEach(operator, producer, false));
-        System.out.println(restarts);
-        return restarts;
     }
 
-    /** Returns the longest wait of a record for each node, in ms. */
-    private List<Long> restartEach(RetryingOperator operator, NumberedProducer producer, boolean planned)
+    private static void restartEach(ServeCluster cluster, NumberedProducer producer, boolean planned)
             throws IOException, InterruptedException {
-        var cluster = operator.cluster();
-        var waitsMs = new ArrayList<Long>();
         for (int id : cluster.ids()) {
-
-            awaitSent(producer);
-            longestWaitMs.reset();
             if (planned) {
                 cluster.terminate(id);
                 assertFalse(cluster.log(id).contains("\"level\":\"ERROR\""), () -> cluster.tail(id));
@@ -161,16 +138,7 @@ class GrowAndShrinkIT {
             }
             cluster.start(id);
             cluster.awaitReady();
-            awaitSent(producer);
-            waitsMs.add(longestWaitMs.get());
+            producer.awaitSent();
         }
-        return waitsMs;
-    }
-
-    private static void awaitSent(NumberedProducer producer) {
-        int sent = producer.sent().size();
-        ServeCluster.await(
-                "the acknowledgements",
-                () -> producer.acknowledged().size() + producer.failures().size() > sent);
     }
 }

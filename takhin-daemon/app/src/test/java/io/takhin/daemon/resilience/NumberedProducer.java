@@ -193,6 +193,12 @@ final class NumberedProducer implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(longestGapNanos.getAndSet(0));
     }
 
+    /** Waits until the records that were sent so far, and one more, are acknowledged or have failed. */
+    void awaitSent() {
+        int before = sent.size();
+        ServeCluster.await("the acknowledgements", () -> acknowledged.size() + failures.size() > before);
+    }
+
     /** Sends nothing more and waits for the answers to what was sent. */
     @Override
     public void close() {

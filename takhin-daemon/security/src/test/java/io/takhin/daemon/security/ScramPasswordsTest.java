@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.takhin.daemon.core.security.ScramKeys;
 import io.takhin.daemon.port.security.PasswordKeys;
 import java.lang.management.ManagementFactory;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.junit.jupiter.api.Test;
@@ -19,16 +20,17 @@ class ScramPasswordsTest {
 
     private static final int GUESSES = 20;
 
+    private final Set<Thread> earlierThreads = Thread.getAllStackTraces().keySet();
     private final ScramPasswords passwords = new ScramPasswords();
 
     @Test
-    void spendsAsMuchTimeOnAnUnknownUserAsOnAWrongPassword() {
+    void doesAsMuchWorkForAnUnknownUserAsForAWrongPassword() {
         // Given
         var known = passwords.derive("correct horse").join();
         long wrong = 0;
         long unknown = 0;
 
-        // When, in turn, because the code becomes faster
+        // When, in turn, because compiled code allocates less
         for (int i = 0; i < GUESSES; i++) {
             wrong += guess(known);
             unknown += guess(Map.of());
@@ -36,11 +38,11 @@ class ScramPasswordsTest {
 
         // Then
         assertTrue(passwords.matches(known, "correct horse").join());
-        assertTrue(unknown > wrong / 3, unknown + " ns instead of " + wrong);
+        assertTrue(unknown > wrong / 3, unknown + " bytes instead of " + wrong);
     }
 
     @Test
-    void needsNoMoreTimeForALongPassword() {
+    void doesNoMoreWorkForALongPassword() {
         // Given
         var longest = "ä".repeat(PasswordKeys.CHARS_MAX);
         var known = passwords.derive("correct horse").join();
@@ -54,7 +56,7 @@ class ScramPasswordsTest {
         }
 
         // Then
-        assertTrue(extended < brief * 3, extended + " ns instead of " + brief);
+        assertTrue(extended < brief * 3, extended + " bytes instead of " + brief);
     }
 
     @Test
@@ -91,18 +93,21 @@ class ScramPasswordsTest {
         return guess(keys, "guess");
     }
 
-    /** The CPU time of the thread that hashes, which does not depend on other processes. */
+    /**
+     * Returns the bytes that the hashing threads allocate for a guess. Each iteration of the hash copies the key and
+     * allocates a result, so the bytes count the work, whatever the speed of the machine.
+     */
     private long guess(Map<String, ScramKeys> keys, String password) {
-        long start = hashingNs();
+        long before = allocatedBytes();
         assertFalse(passwords.matches(keys, password).join());
-        return hashingNs() - start;
+        return allocatedBytes() - before;
     }
 
-    private static long hashingNs() {
-        var threads = ManagementFactory.getThreadMXBean();
-        return Arrays.stream(threads.getThreadInfo(threads.getAllThreadIds()))
-                .filter(thread -> thread != null && thread.getThreadName().startsWith("takhin-passwords-"))
-                .mapToLong(thread -> threads.getThreadCpuTime(thread.getThreadId()))
+    private long allocatedBytes() {
+        var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("takhin-passwords-") && !earlierThreads.contains(thread))
+                .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.threadId()))
                 .sum();
     }
 }

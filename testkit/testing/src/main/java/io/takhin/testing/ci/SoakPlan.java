@@ -46,7 +46,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("LastCopiesTest", "seeds=20"),
             simulation("WrongClocksTest", "seeds=10"),
             run("ClusterFaultsIT#loses*", "duration=PT3M"),
-            run("GrowAndShrinkIT", "restarts=true"),
+            run("GrowAndShrinkIT"),
             simulation("BackupSimulationTest#everyRestorePoint*", "seeds=50"),
             run("ExactlyOnceIT", "faults=4"),
             simulation("ShareSimulationTest#*InRandomHistories", "seeds=500"),

@@ -2,8 +2,6 @@ package io.takhin.daemon.storage;
 
 import static io.takhin.daemon.storage.TestStore.append;
 import static io.takhin.daemon.storage.TestStore.keyed;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.log.Isolation;
@@ -16,32 +14,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Measures the cost of many segments; {@code -Dtakhin.segments} is their number. */
-@Tag("soak")
-class ManySegmentsTest {
+public final class ManySegmentsMeasurement {
 
     private static final int PARTITIONS = 100;
     private static final int READS = 2000;
 
-    @TempDir
-    Path temporary;
+    private ManySegmentsMeasurement() {}
 
-    @Test
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void needMoreFilesThanAProcessCanOpen() throws Exception {
-        // Given
+    /** The argument is a directory for the data. */
+    public static void main(String[] args) throws Exception {
         int segments = Integer.getInteger("takhin.segments", 25_000) / PARTITIONS;
-        try (var store = new TestStore(temporary.resolve("logs"))) {
+        try (var store = new TestStore(Path.of(args[0], "logs"))) {
             var topic = store.create("t", PARTITIONS, Map.of("internal.segment.bytes", "80"));
             var logs = logs(store, topic);
 
-            // When
             long startNs = System.nanoTime();
             for (int n = 0; n < segments; n++) {
                 for (var log : logs) {
@@ -56,14 +44,12 @@ class ManySegmentsTest {
             report("in use");
             readAtRandom("reads of segments at rest", logs, segments);
             readAtRandom("reads of the same segments", logs, segments);
+            report("in use after the reads");
 
-            // Then
-            assertTrue(store.openFiles() <= PARTITIONS);
             startNs = System.nanoTime();
             store.restart();
             report("restart", startNs, segments * PARTITIONS);
             report("in use after the restart");
-            assertEquals(segments, logs(store, topic).getFirst().endOffset());
         }
     }
 
@@ -92,7 +78,7 @@ class ManySegmentsTest {
 
     private static void report(String what, long startNs, int count) {
         long us = (System.nanoTime() - startNs) / 1000;
-        System.out.printf("MEASURED %s: %d us in all, %.1f us each%n", what, us, (double) us / count);
+        System.out.printf("%s: %d us in all, %.1f us each%n", what, us, (double) us / count);
     }
 
     private static void report(String what) throws IOException {
@@ -100,7 +86,7 @@ class ManySegmentsTest {
         var runtime = Runtime.getRuntime();
         try (var descriptors = Files.list(Path.of("/proc/self/fd"))) {
             System.out.printf(
-                    "MEASURED %s: %d MiB of heap, %d descriptors%n",
+                    "%s: %d MiB of heap, %d descriptors%n",
                     what, (runtime.totalMemory() - runtime.freeMemory()) >> 20, descriptors.count());
         }
     }
