@@ -8,9 +8,11 @@ jobs:
   linux:
     strategy:
       fail-fast: false
-      matrix: {runner: [ubuntu-24.04, ubuntu-24.04-arm]}
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+        shard: [1/4, 2/4, 3/4, 4/4]
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 120
+    timeout-minutes: 60
     # The tests need the packages of Debian, and root for network namespaces and mounts.
     container: {image: "debian:13", options: --privileged --init}
     steps:
@@ -20,7 +22,7 @@ jobs:
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, check-latest: true}
       - uses: azure/setup-helm@v4
-      - run: git config --global safe.directory "$PWD" && .ci/run
+      - run: git config --global safe.directory "$PWD" && .ci/run shard ${{ matrix.shard }}
   workflows:
     runs-on: ubuntu-24.04
     timeout-minutes: 10

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Lists the skipped tests and the slowest test classes of a build: {@code TestReport PAGE}. Exits 1
- * if the build has not run the tests that the page names for each promise.
+ * Lists the skipped tests and the slowest test classes of a build: {@code TestReport PAGE [NUMBER/COUNT]}. Exits 1 if
+ * the build has not run the tests that the page names for each promise, as far as they belong to the {@link Shard}.
  */
 public final class TestReport {
 
@@ -36,9 +36,9 @@ public final class TestReport {
                 .filter(result -> result.status() == Status.SKIPPED)
                 .forEach(result -> System.out.println("  " + result.name() + ": " + result.reason()));
         printSlowest(results);
-        var leftToSoak =
-                SoakPlan.tagged().stream().map(TestRun::test).toList();
-        var gaps = gaps(Files.readString(Path.of(args[0])), results, leftToSoak);
+        var leftToSoak = SoakPlan.tagged().stream().map(TestRun::test).toList();
+        var shard = args.length > 1 ? Shard.parse(args[1]) : Shard.ALL;
+        var gaps = gaps(Files.readString(Path.of(args[0])), results, leftToSoak, shard);
         gaps.forEach(gap -> System.out.println(args[0] + ": " + gap));
         System.exit(gaps.isEmpty() ? 0 : 1);
     }
@@ -62,8 +62,9 @@ public final class TestReport {
      * skipped on a machine that allows no mounts or namespaces, and if another test of that promise has passed.
      *
      * @param leftToSoak the classes that have tests with the tag {@code soak}
+     * @param shard the classes of other shards are ignored, so they can't stand in for a skipped test
      */
-    static List<String> gaps(String page, List<TestResult> results, List<String> leftToSoak) {
+    static List<String> gaps(String page, List<TestResult> results, List<String> leftToSoak, Shard shard) {
         var rows = page.lines()
                 .dropWhile(line -> !line.equals(PROMISES))
                 .skip(2)
@@ -75,7 +76,12 @@ public final class TestReport {
         var gaps = new ArrayList<String>();
         for (var row : rows) {
             var promise = '"' + row.split("\\|", -1)[1].strip() + '"';
-            var classes = TEST.matcher(row).results().map(test -> test.group(1)).toList();
+            var named = TEST.matcher(row).results().map(test -> test.group(1)).toList();
+            var classes = named.stream().filter(shard::contains).toList();
+            if (classes.isEmpty() && !named.isEmpty()) {
+                // Other shards check this promise.
+                continue;
+            }
             classes.stream()
                     .filter(name -> results.stream()
                             .noneMatch(result -> result.testClass().equals(name)))

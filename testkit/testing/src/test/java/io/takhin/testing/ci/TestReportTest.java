@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,7 +49,7 @@ class TestReportTest {
         var results = List.of(result("KillIT", Status.PASSED), disabled, result("DiskIT", Status.PASSED));
 
         // When
-        var gaps = TestReport.gaps(PAGE, results, List.of("DiskIT"));
+        var gaps = TestReport.gaps(PAGE, results, List.of("DiskIT"), Shard.ALL);
 
         // Then
         assertEquals(
@@ -55,6 +57,42 @@ class TestReportTest {
                         "DiskIT has tests with the tag soak, but guards \"durability\"",
                         "KillIT#other did not pass, but guards \"durability\""),
                 gaps);
+    }
+
+    @Test
+    void reportsEachMissingClassInExactlyOneShard() {
+        // When
+        var missing = IntStream.rangeClosed(1, 4)
+                .mapToObj(number -> TestReport.gaps(PAGE, List.of(), List.of(), new Shard(number, 4)))
+                .flatMap(List::stream)
+                .filter(gap -> gap.contains("did not run"))
+                .sorted()
+                .toList();
+
+        // Then
+        assertEquals(
+                List.of(
+                        "DiskIT did not run, but guards \"durability\"",
+                        "KillIT did not run, but guards \"durability\""),
+                missing);
+    }
+
+    @Test
+    void acceptsAShardThatHasRunOnlyItsOwnClasses() {
+        for (int number = 1; number <= 4; number++) {
+            // Given
+            var shard = new Shard(number, 4);
+            var results = Stream.of("KillIT", "DiskIT")
+                    .filter(shard::contains)
+                    .map(testClass -> result(testClass, Status.PASSED))
+                    .toList();
+
+            // When
+            var gaps = TestReport.gaps(PAGE, results, List.of(), shard);
+
+            // Then
+            assertEquals(List.of(), gaps);
+        }
     }
 
     @Test
@@ -67,7 +105,9 @@ class TestReportTest {
 
     @Test
     void reportsAPageWithoutPromises() {
-        assertEquals(List.of("the table of promises is missing"), TestReport.gaps("# Page", List.of(), List.of()));
+        assertEquals(
+                List.of("the table of promises is missing"),
+                TestReport.gaps("# Page", List.of(), List.of(), Shard.ALL));
     }
 
     @Test
@@ -96,7 +136,7 @@ class TestReportTest {
     }
 
     private static List<String> gaps(TestResult... results) {
-        return TestReport.gaps(PAGE, List.of(results), List.of());
+        return TestReport.gaps(PAGE, List.of(results), List.of(), Shard.ALL);
     }
 
     private static TestResult result(String testClass, Status status) {
