@@ -57,7 +57,7 @@ kafka_jars() {
   [[ -e $kafka_lib/kafka-clients-$version.jar ]] && return
   printf 'fetching Kafka %s ...\n' "$version" >&2
   rm -rf "$kafka_lib"
-  mvn -q -B -f "$bench_root/bench/kafka/pom.xml" ${1:+"-P$1"} -Dversion.kafka="$version" -DoutputDirectory="$kafka_lib" dependency:copy-dependencies >&2 ||
+  "$bench_root/mvnw" -q -B -f "$bench_root/bench/kafka/pom.xml" ${1:+"-P$1"} -Dversion.kafka="$version" -DoutputDirectory="$kafka_lib" dependency:copy-dependencies >&2 ||
     die "Kafka's jars can't be fetched."
 }
 

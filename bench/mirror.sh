@@ -13,7 +13,7 @@ records=$((mib * 1024)) connectors=http://127.0.0.1:$((port + 90))/connectors
 "$takhin" version >/dev/null # builds if necessary
 kafka_jars
 worker_lib=$bench_root/target/bench/mirror-maker
-[[ -d $worker_lib ]] || mvn -q -B -f "$bench_root/bench/mirror-maker/pom.xml" -DoutputDirectory="$worker_lib" dependency:copy-dependencies >&2
+[[ -d $worker_lib ]] || "$bench_root/mvnw" -q -B -f "$bench_root/bench/mirror-maker/pom.xml" -DoutputDirectory="$worker_lib" dependency:copy-dependencies >&2
 compile Mirrored
 start_kafka "$port"
 start_takhin $((port + 30))

@@ -10,11 +10,11 @@
 #     oci      takhin-<version>-linux-<arch>.oci.tar, a container image; BASE sets the base image
 #     all      deb, tar, single and client, with the SBOM, the licences and SHA256SUMS (the default)
 #   --fast     for tests of the packages: little compression and a short training of the AOT caches, so a daemon warms up more slowly
-#   --built    package the jars that `mvn verify -Prelease` has built in this clone, instead of compiling them again
+#   --built    package the jars that `./mvnw verify -Prelease` has built in this clone, instead of compiling them again
 #   --release  refuse a JDK that is older than packaging/gaps.txt allows, instead of warning
 # PACKAGE_VERSION overrides the version of the pom. CACHES is a directory with the AOT caches of an earlier build of the
 # same sources: training is not reproducible (docs/design.md, "Packages and start-up").
-# Needs a JDK 25, Maven, gcc, make, binutils, zlib1g-dev and dpkg; for rpm the package rpm, for oci buildah.
+# Needs a JDK 25, gcc, make, binutils, zlib1g-dev and dpkg; for rpm the package rpm, for oci buildah.
 # shellcheck disable=SC2034,SC2154 # the steps use and set them
 set -euo pipefail
 

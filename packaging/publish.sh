@@ -15,7 +15,7 @@ cd "$root"
 
 jreleaser() {
   sed "s|@owner@|${repository%/*}|; s|@name@|${repository#*/}|; s|@version@|$version|" "$packaging/jreleaser.yml" >"$staged/jreleaser.yml"
-  mvn -B -N org.jreleaser:jreleaser-maven-plugin:1.23.0:full-release \
+  ./mvnw -B -N org.jreleaser:jreleaser-maven-plugin:1.23.0:full-release \
     "-Djreleaser.config.file=$staged/jreleaser.yml" "-Djreleaser.output.directory=$staged/signed" "$@"
 }
 

@@ -38,7 +38,7 @@ git grep -lE 'takhin:[0-9]+\.[0-9]+\.[0-9]+' docs packaging | xargs sed -Ei "s/t
 sed -i "s/^## \[Unreleased\]$/## [Unreleased]\n\n## [$version] - $(date -u +%F)/" CHANGELOG.md
 
 say 'running every check, the upgrade from the previous release in every order of nodes, and this release beside a newer one'
-mvn -B verify -Pall -Dtakhin.release="$version" -Dtakhin.orders=all
+./mvnw -B verify -Pall -Dtakhin.release="$version" -Dtakhin.orders=all
 git add takhin-common/src/test/resources/admin-api
 git commit -qam "Release $version"
 git tag -a "v$version" -m "takhin $version"

@@ -55,7 +55,7 @@ jobs:
       - run: sudo packaging/test/install.sh
       - run: packaging/test/compose.sh
       - run: >-
-          sudo --preserve-env=JAVA_HOME mvn -B verify -pl testkit/testcontainers -am -Dtakhin.image=takhin:tested
+          sudo --preserve-env=JAVA_HOME ./mvnw -B verify -pl testkit/testcontainers -am -Dtakhin.image=takhin:tested
           -Dit.test=TakhinContainerIT -Dfailsafe.failIfNoSpecifiedTests=false
       - if: github.ref_type == 'tag'
         uses: actions/upload-artifact@v4

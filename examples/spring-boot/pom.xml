@@ -60,7 +60,7 @@
       <id>clone</id>
       <activation>
         <file>
-          <exists>${basedir}/../../takhin-junit</exists>
+          <exists>${basedir}/../../testkit/junit</exists>
         </file>
       </activation>
       <properties>

@@ -16,7 +16,7 @@ run_maven() {
 }
 
 copy_jars() { # BUILD_DIRECTORY_OF_THE_CLI
-  [[ -r $1/sbom.json ]] || die "$1 has no sbom.json: run mvn verify -Prelease first"
+  [[ -r $1/sbom.json ]] || die "$1 has no sbom.json: run ./mvnw verify -Prelease first"
   rm -rf "$work/jars"
   mkdir -p "$work/jars"
   cp "$1"/takhin-cli-*.jar "$1"/lib/*.jar "$work/jars"

@@ -16,7 +16,7 @@ die() {
 }
 
 for tool in gcc make ld strip tar gzip flock; do
-  command -v "$tool" >/dev/null || die "$tool is missing: apt-get install maven gcc make binutils zlib1g-dev"
+  command -v "$tool" >/dev/null || die "$tool is missing: apt-get install gcc make binutils zlib1g-dev"
 done
 
 pom_value() { sed -n "s:.*<$1>\(.*\)</$1>.*:\1:p" "$root/pom.xml" | head -1; }
