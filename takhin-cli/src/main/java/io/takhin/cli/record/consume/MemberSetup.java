@@ -22,7 +22,6 @@ import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
-import io.takhin.common.model.TopicId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -130,7 +129,7 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
                 ShareGroupConsumption.warnOfRest(invocation, clients.call(invocation, AdminMethods.GROUP_LAG, lag));
             }
         } else {
-            ConsumerGroupConsumption.run(invocation, membership, writer, this::topicId);
+            ConsumerGroupConsumption.run(invocation, membership, writer);
         }
     }
 
@@ -158,19 +157,6 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
                     ErrorCode.USAGE,
                     "--group can be combined with --from start|end and --to end, not with --partition, --tail or a"
                             + " search");
-        }
-    }
-
-    private Optional<TopicId> topicId(String topic) {
-        try {
-            return Optional.of(TopicId.parse(
-                    clients.call(invocation, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic))
-                            .id()));
-        } catch (TakhinException e) {
-            if (e.error().code() != ErrorCode.NOT_FOUND) {
-                throw e;
-            }
-            return Optional.empty();
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.takhin.cli.record.group;
 
-import io.takhin.common.model.CommitCondition;
-import io.takhin.common.model.TopicId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -11,8 +9,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -130,19 +126,15 @@ final class Commits {
      * Commits the offsets of the records acknowledged so far. If a rebalance prevents it, the offsets are kept for the
      * next call, which must follow a poll.
      *
-     * @param topicIds returns the id of the topic that the records were read from; no other topic gets their offsets
      * @throws TimeoutException if the outcome is unknown; the offsets are kept then, as after an interrupt
      */
-    void commit(Consumer<?, ?> consumer, Function<String, TopicId> topicIds, Duration timeout) {
+    void commit(Consumer<?, ?> consumer, Duration timeout) {
         var offsets = take();
         if (offsets.isEmpty()) {
             return;
         }
-        var conditional = new HashMap<>(offsets);
-        conditional.replaceAll((partition, next) -> new OffsetAndMetadata(
-                next.offset(), next.leaderEpoch(), CommitCondition.of(topicIds.apply(partition.topic()))));
         try {
-            consumer.commitSync(conditional, timeout);
+            consumer.commitSync(offsets, timeout);
         } catch (TimeoutException | InterruptException e) {
             keep(offsets);
             throw e;
@@ -150,11 +142,6 @@ final class Commits {
             // The next poll completes the rebalance, or joins the group again and reports the partitions as lost.
             keep(offsets);
         }
-    }
-
-    /** Forgets the offsets of deleted topics, which the consumer would retry until its timeout. */
-    synchronized void forget(Set<String> topics) {
-        ready.keySet().removeIf(partition -> topics.contains(partition.topic()));
     }
 
     private synchronized Map<TopicPartition, OffsetAndMetadata> take() {

@@ -8,7 +8,6 @@ import io.takhin.cli.record.data.DeletedOffsets;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.model.TopicId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,9 +15,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -30,7 +27,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +42,7 @@ public final class ConsumerGroupConsumption {
     /** Longer than the default max.poll.interval.ms, the longest time that a group waits for a member. */
     private static final Duration JOIN_MAX = Duration.ofMinutes(6);
 
+    private static final Duration LAST_COMMIT_TIMEOUT = Duration.ofSeconds(4);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ConsumerGroupRequest request;
@@ -56,7 +53,6 @@ public final class ConsumerGroupConsumption {
     private final Commits commits;
     private final DeletedOffsets deleted;
     private final OffsetGaps gaps;
-    private final PinnedTopics topics;
     private final LongSupplier clock;
     private final FirstPositions positions = new FirstPositions();
 
@@ -80,12 +76,7 @@ public final class ConsumerGroupConsumption {
     private long lastNs;
 
     private ConsumerGroupConsumption(
-            Invocation invocation,
-            ConsumerGroupRequest request,
-            TimeLimit limit,
-            RecordOutput output,
-            PinnedTopics topics) {
-        this.topics = topics;
+            Invocation invocation, ConsumerGroupRequest request, TimeLimit limit, RecordOutput output) {
         this.request = request;
         this.limit = limit;
         this.output = output;
@@ -100,35 +91,24 @@ public final class ConsumerGroupConsumption {
     /**
      * Joins the group and prints records until a stop condition holds or the process is interrupted.
      *
-     * @param topicIds returns the current id of a topic; empty if it does not exist
-     * @throws TakhinException if a topic is deleted, or the group can't be joined or its offsets can't be committed
+     * @throws TakhinException if the group can't be joined or its offsets can't be committed
      */
-    public static void run(
-            Invocation invocation,
-            ConsumerGroupRequest request,
-            RecordWriter writer,
-            Function<String, Optional<TopicId>> topicIds)
+    public static void run(Invocation invocation, ConsumerGroupRequest request, RecordWriter writer)
             throws IOException, InterruptedException {
         LibraryLogs.disable();
         var limit = new TimeLimit(request);
         RecordOutput.warnOfSocket(invocation, request);
 
-        try (var topics = new PinnedTopics(request, topicIds);
-                var consumer = new KafkaConsumer<>(
-                        KafkaClients.consumerConfigs(request),
-                        new ByteArrayDeserializer(),
-                        new ByteArrayDeserializer())) {
+        try (var consumer = new KafkaConsumer<>(
+                KafkaClients.consumerConfigs(request), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             var window = OutputPipe.of(invocation.console()).map(PipeWindow::new);
 
-            try (Closeable _ = () -> leave(consumer, topics, limit);
+            try (Closeable _ = () -> leave(consumer, limit);
                     var output = new RecordOutput(writer, invocation, window.orElse(null))) {
 
-                var member = new ConsumerGroupConsumption(invocation, request, limit, output, topics);
+                var member = new ConsumerGroupConsumption(invocation, request, limit, output);
                 try {
                     limit.enforce(() -> member.consume(consumer));
-                } catch (TimeoutException e) {
-                    topics.look();
-                    throw e;
                 } finally {
                     member.leaving = true;
                 }
@@ -142,8 +122,7 @@ public final class ConsumerGroupConsumption {
     }
 
     /** Leaves the group. That revokes all partitions, which triggers the last commit. */
-    private static void leave(Consumer<?, ?> consumer, PinnedTopics topics, TimeLimit limit) {
-        topics.hurry(limit);
+    private static void leave(Consumer<?, ?> consumer, TimeLimit limit) {
         KafkaClients.leave(() -> consumer.close(CloseOptions.timeout(limit.forLeaving(CLOSE_TIMEOUT))));
     }
 
@@ -167,7 +146,7 @@ public final class ConsumerGroupConsumption {
                 joined = false;
                 cutOutput();
                 try {
-                    topics.commit(commits, consumer);
+                    commit(consumer);
                 } finally {
                     release(revoked);
                 }
@@ -183,7 +162,6 @@ public final class ConsumerGroupConsumption {
             @Override
             public void onPartitionsAssigned(Collection<TopicPartition> assigned) {
                 joined = true;
-                topics.assigned(assigned);
                 positions.assigned(assigned);
                 consumer.pause(assigned);
                 if (request.fromEnd()) {
@@ -205,11 +183,7 @@ public final class ConsumerGroupConsumption {
                 consumer.resume(consumer.paused());
             }
             var records = consumer.poll(POLL);
-            if (!records.isEmpty()) {
-                topics.requireFetched();
-            }
             write(consumer, records, startNs);
-            topics.watch();
             if (!records.isEmpty()) {
                 lastNs = clock.getAsLong();
             }
@@ -218,12 +192,15 @@ public final class ConsumerGroupConsumption {
                     || isOver(consumer, partitions, startNs)) {
                 gaps.ended(consumer);
                 finish(consumer, startNs);
-                topics.look();
                 warnOfUnreadRecords(consumer);
                 deleted.requireNoneMissed();
                 return;
             }
         }
+    }
+
+    private void commit(Consumer<?, ?> consumer) {
+        commits.commit(consumer, leaving ? limit.forLeaving(LAST_COMMIT_TIMEOUT) : KafkaClients.CALL_TIMEOUT);
     }
 
     private void release(Collection<TopicPartition> partitions) {
@@ -305,7 +282,7 @@ public final class ConsumerGroupConsumption {
             complete = output.await(POLL);
             count(output.written());
             commits.flushed(unreadBytes());
-            topics.commit(commits, consumer);
+            commit(consumer);
             if (!complete) {
                 stayMember(consumer, startNs);
             }
@@ -315,7 +292,6 @@ public final class ConsumerGroupConsumption {
     /** Keeps the group membership during one step of waiting for the reader, by polling with all partitions paused. */
     private void stayMember(Consumer<?, ?> consumer, long startNs) {
         limit.waitingForReader(clock.getAsLong() - startNs);
-        topics.watch();
         if (count == 1) {
             output.explainFirstWait(clock.getAsLong() - lastNs);
         }
@@ -354,7 +330,7 @@ public final class ConsumerGroupConsumption {
         if (request.timeout().isPresent()
                 && nowNs - startNs > request.timeout().get().toNanos()) {
             if (request.toEnd() || request.countMax().isPresent()) {
-                topics.commit(commits, consumer);
+                commit(consumer);
                 throw TakhinException.of(
                         ErrorCode.DEADLINE,
                         "timed out after " + Text.duration(request.timeout().get()) + " with "
@@ -406,21 +382,20 @@ public final class ConsumerGroupConsumption {
 
         while (pipe != null && !request.manual() && !pipe.awaitRead(POLL)) {
             commits.flushed(unreadBytes());
-            topics.commit(commits, consumer);
+            commit(consumer);
             stayMember(consumer, startNs);
         }
         commits.flushed(0);
         output.end();
-        topics.commit(commits, consumer);
+        commit(consumer);
         while (commits.isWaiting()) {
-            topics.watch();
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             limit.waitingForReader(clock.getAsLong() - startNs);
             consumer.pause(consumer.assignment());
             consumer.poll(POLL);
-            topics.commit(commits, consumer);
+            commit(consumer);
         }
     }
 }

@@ -3,7 +3,6 @@ package io.takhin.cli.record.consume;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,21 +18,17 @@ import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.model.CommitCondition;
 import io.takhin.common.model.OffsetSpec;
-import io.takhin.common.model.TopicId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -44,9 +39,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
@@ -141,15 +133,15 @@ class OvertakenReadersIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"a, --from=start, true", "b, --grep=x, true", "c, --group=c, true", "d, --group=d, false"})
-    void theDeletionOfItsTopicEndsAReader(String topic, String option, boolean createdAgain) {
+    @CsvSource({"a, --from=start", "b, --grep=x"})
+    void theDeletionOfItsTopicEndsAReaderWithoutAGroup(String topic, String option) {
         // Given
         fill(topic, RECORDS);
         var out = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int from, int length) {
                 if (size() == 0 && length > 0) {
-                    delete(topic, createdAgain);
+                    recreate(topic);
                 }
                 super.write(bytes, from, length);
             }
@@ -162,9 +154,6 @@ class OvertakenReadersIT {
         // Then
         assertEquals(ExitCode.NOT_FOUND, code, reader::err);
         assertFalse(out.toString(StandardCharsets.UTF_8).contains("new"));
-        if (option.startsWith("--group")) {
-            assertTrue(reader.err().contains("with --from start"), reader::err);
-        }
     }
 
     @Test
@@ -192,46 +181,13 @@ class OvertakenReadersIT {
         try (var client = new HttpAdminClient(List.of(Endpoint.parse(DAEMONS.admin(1))));
                 var first = client.consume(request, timeout)) {
             // When
-            delete("resumed", true);
+            recreate("resumed");
             var continued = request.at(first.opened().ranges());
 
             // Then
             var failure = assertThrows(TakhinException.class, () -> client.consume(continued, timeout));
             assertEquals(ErrorCode.NOT_FOUND, failure.error().code());
         }
-    }
-
-    @Test
-    void aLateCommitDoesNotReachANewTopicOfItsName() throws Exception {
-        // Given a commit that was accepted, and whose condition was not stored
-        fill("late", 10);
-        var partition = new TopicPartition("late", 0);
-        Map<String, Object> settings = Map.of("bootstrap.servers", DAEMONS.kafka(1), "group.id", "late");
-        try (var admin = Admin.create(settings);
-                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            var id = admin.describeTopics(List.of("late"))
-                    .allTopicNames()
-                    .get()
-                    .get("late")
-                    .topicId();
-            var offsets = Map.of(partition, new OffsetAndMetadata(7, CommitCondition.of(TopicId.parse(id.toString()))));
-            consumer.commitSync(offsets);
-            var stored = consumer.committed(offsets.keySet()).get(partition);
-            assertEquals(7, stored.offset());
-            assertEquals("", stored.metadata());
-
-            // When
-            delete("late", true);
-            assertThrows(TimeoutException.class, () -> consumer.commitSync(offsets, Duration.ofSeconds(3)));
-        }
-
-        // Then
-        assertEquals(
-                PARTITIONS * RECORDS,
-                run("consume", "late", "--group", "late", "--to", "end")
-                        .out()
-                        .lines()
-                        .count());
     }
 
     @Test
@@ -289,58 +245,11 @@ class OvertakenReadersIT {
         }
     }
 
-    @Test
-    @Timeout(180)
-    void aTopicHasOnlyOffsetsThatWereCommittedForItsId() throws Exception {
-        // Given
-        var random = new Random(SEED);
-        var partition = new TopicPartition("generated", 0);
-        var ids = new ArrayList<TopicId>();
-        List<Long> expected = List.of();
-        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", DAEMONS.kafka(1)))) {
-            for (long step = 0; step < 40; step++) {
-                // When the topic may be created again, and a commit for its current or previous id arrives
-                if (ids.size() < 2 || random.nextInt(4) == 0) {
-                    if (!ids.isEmpty()) {
-                        admin.deleteTopics(List.of("generated")).all().get();
-                    }
-                    var created = admin.createTopics(List.of(new NewTopic("generated", 1, (short) 1)));
-                    ids.addFirst(
-                            TopicId.parse(created.topicId("generated").get().toString()));
-                    expected = List.of();
-                }
-                int age = random.nextInt(Math.min(2, ids.size()));
-                var offset = new OffsetAndMetadata(step, CommitCondition.of(ids.get(age)));
-                var commit = admin.alterConsumerGroupOffsets("generated", Map.of(partition, offset))
-                        .all();
-
-                // Then
-                if (age == 0) {
-                    commit.get();
-                    expected = List.of(step);
-                } else {
-                    assertInstanceOf(
-                            UnknownTopicOrPartitionException.class,
-                            assertThrows(ExecutionException.class, commit::get).getCause());
-                }
-                var stored = admin.listConsumerGroupOffsets("generated")
-                        .partitionsToOffsetAndMetadata()
-                        .get();
-                assertEquals(
-                        expected,
-                        stored.values().stream().map(OffsetAndMetadata::offset).toList(),
-                        "step " + step);
-            }
-        }
-    }
-
-    private static void delete(String topic, boolean createdAgain) {
+    private static void recreate(String topic) {
         try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", DAEMONS.kafka(1)))) {
             assertDoesNotThrow(() -> admin.deleteTopics(List.of(topic)).all().get());
         }
-        if (createdAgain) {
-            create(topic);
-        }
+        create(topic);
     }
 
     private static void create(String topic) {

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.common.model.CommitCondition;
-import io.takhin.common.model.TopicId;
 import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
@@ -18,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -34,7 +31,6 @@ import org.junit.jupiter.api.Timeout;
 class CommitsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final TopicId ID = new TopicId(1, 2);
     private static final TopicPartition KEPT = new TopicPartition("orders", 0);
     private static final TopicPartition REVOKED = new TopicPartition("orders", 1);
 
@@ -55,7 +51,7 @@ class CommitsTest {
             if (!failures.isEmpty()) {
                 throw failures.remove();
             }
-            committed.values().forEach(offset -> assertEquals(CommitCondition.of(ID), offset.metadata()));
+            committed.values().forEach(offset -> assertEquals("", offset.metadata()));
             committed.forEach((partition, offset) -> offsets.put(partition, offset.offset()));
         }
     }
@@ -77,7 +73,7 @@ class CommitsTest {
         while (!commits.isEnded()) {
             Thread.onSpinWait();
         }
-        commits.commit(group, _ -> ID, TIMEOUT);
+        commits.commit(group, TIMEOUT);
 
         // Then
         assertEquals(Map.of(KEPT, 4L), group.offsets);
@@ -91,31 +87,29 @@ class CommitsTest {
         commits.flushed(0);
         group.failures.add(new InterruptException("signal"));
         var _ = Thread.interrupted(); // set by that constructor
-        assertThrows(InterruptException.class, () -> commits.commit(group, _ -> ID, TIMEOUT));
+        assertThrows(InterruptException.class, () -> commits.commit(group, TIMEOUT));
 
         // When
-        commits.commit(group, _ -> ID, TIMEOUT);
+        commits.commit(group, TIMEOUT);
 
         // Then
         assertEquals(Map.of(KEPT, 6L), group.offsets);
     }
 
     @Test
-    void repeatsACommitWithoutTheDeletedTopics() {
+    void repeatsACommitThatTimedOut() {
         // Given
-        var other = new TopicPartition("other", 0);
         var commits = Commits.automatic();
-        List.of(KEPT, other).forEach(partition -> commits.written(partition, 5, Optional.empty(), 10));
+        commits.written(KEPT, 5, Optional.empty(), 10);
         commits.flushed(0);
         group.failures.add(new TimeoutException());
-        assertThrows(TimeoutException.class, () -> commits.commit(group, _ -> ID, TIMEOUT));
+        assertThrows(TimeoutException.class, () -> commits.commit(group, TIMEOUT));
 
         // When
-        commits.forget(Set.of("orders"));
-        commits.commit(group, _ -> ID, TIMEOUT);
+        commits.commit(group, TIMEOUT);
 
         // Then
-        assertEquals(Map.of(other, 6L), group.offsets);
+        assertEquals(Map.of(KEPT, 6L), group.offsets);
     }
 
     @Test
@@ -129,11 +123,11 @@ class CommitsTest {
         commits.flushed(0);
 
         // When
-        commits.commit(group, _ -> ID, TIMEOUT);
-        commits.commit(group, _ -> ID, TIMEOUT);
+        commits.commit(group, TIMEOUT);
+        commits.commit(group, TIMEOUT);
         boolean waiting = commits.isWaiting();
         commits.revoked(List.of(REVOKED));
-        commits.commit(group, _ -> ID, TIMEOUT);
+        commits.commit(group, TIMEOUT);
 
         // Then
         assertTrue(waiting);

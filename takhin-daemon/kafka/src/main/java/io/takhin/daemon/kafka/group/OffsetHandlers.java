@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.group;
 
-import io.takhin.common.model.CommitCondition;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.kafka.api.TopicIds;
 import io.takhin.daemon.port.ClusterState;
@@ -43,9 +42,7 @@ record OffsetHandlers(
 
     /**
      * OffsetCommit: passes the offsets of existing partitions to the coordinator and rejects the others. From version
-     * 10 on, requests contain topic ids. The coordinator gets both names and ids. An offset whose
-     * {@link CommitCondition} names another topic gets the same retriable error as one of an unknown topic, because
-     * this node's metadata may lag.
+     * 10 on, requests contain topic ids. The coordinator gets both names and ids.
      */
     public CompletableFuture<Reply> commit(RequestContext context, OffsetCommitRequest request) {
         var response = OffsetCommitResponse.newBuilder(OffsetCommitResponse.useTopicIds(request.version()));
@@ -78,20 +75,15 @@ record OffsetHandlers(
             return;
         }
         var state = found.get();
-        var kept = new ArrayList<OffsetCommitRequestPartition>();
-        for (var offset : topic.partitions()) {
-            int number = offset.partitionIndex();
-            if (!TopicIds.has(state, number) || !CommitCondition.allows(offset.committedMetadata(), state.id())) {
-                response.addPartition(topic.topicId(), state.name(), number, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-                continue;
-            }
-            if (CommitCondition.isCondition(offset.committedMetadata())) {
-                offset.setCommittedMetadata(OffsetFetchResponse.NO_METADATA);
-            }
-            kept.add(offset.setCommittedLeaderEpoch(recovered.storedEpoch(
-                    context.clientInformation, state.partition(number), offset.committedLeaderEpoch())));
-        }
+        var kept = TopicIds.existing(
+                found,
+                topic.partitions(),
+                OffsetCommitRequestPartition::partitionIndex,
+                partition -> response.addPartition(
+                        topic.topicId(), state.name(), partition, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         if (!kept.isEmpty()) {
+            kept.forEach(each -> each.setCommittedLeaderEpoch(recovered.storedEpoch(
+                    context.clientInformation, state.partition(each.partitionIndex()), each.committedLeaderEpoch())));
             known.add(new OffsetCommitRequestTopic()
                     .setTopicId(TopicIds.uuid(state.id()))
                     .setName(state.name())
