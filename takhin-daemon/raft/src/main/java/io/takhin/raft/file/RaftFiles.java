@@ -17,7 +17,6 @@ import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.server.raftlog.segmented.SegmentFile;
-import org.apache.ratis.server.raftlog.segmented.SpareSegments;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
@@ -25,9 +24,6 @@ import org.apache.ratis.util.SizeInBytes;
  * disk on return.
  */
 public final class RaftFiles {
-
-    /** The directory for files of purged segments that will be used again. */
-    public static final String SPARES = SpareSegments.DIRECTORY;
 
     /** Prefix of the name of the last segment; its first index follows. */
     static final String OPEN = "log_inprogress_";
