@@ -129,8 +129,13 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
                 ShareGroupConsumption.warnOfRest(invocation, clients.call(invocation, AdminMethods.GROUP_LAG, lag));
             }
         } else {
-            ConsumerGroupConsumption.run(invocation, membership, writer);
+            ConsumerGroupConsumption.run(invocation, membership, writer, this::topicId);
         }
+    }
+
+    private String topicId(String topic) {
+        return clients.call(invocation, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic))
+                .id();
     }
 
     private void requireSupportedOptions() {

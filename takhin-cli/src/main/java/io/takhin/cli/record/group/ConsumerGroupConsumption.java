@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -53,6 +54,7 @@ public final class ConsumerGroupConsumption {
     private final Commits commits;
     private final DeletedOffsets deleted;
     private final OffsetGaps gaps;
+    private final RecreatedTopics recreated;
     private final LongSupplier clock;
     private final FirstPositions positions = new FirstPositions();
 
@@ -76,7 +78,12 @@ public final class ConsumerGroupConsumption {
     private long lastNs;
 
     private ConsumerGroupConsumption(
-            Invocation invocation, ConsumerGroupRequest request, TimeLimit limit, RecordOutput output) {
+            Invocation invocation,
+            ConsumerGroupRequest request,
+            TimeLimit limit,
+            RecordOutput output,
+            RecreatedTopics recreated) {
+        this.recreated = recreated;
         this.request = request;
         this.limit = limit;
         this.output = output;
@@ -91,13 +98,17 @@ public final class ConsumerGroupConsumption {
     /**
      * Joins the group and prints records until a stop condition holds or the process is interrupted.
      *
+     * @param topicIds returns the current id of a topic, or throws {@link TakhinException}
      * @throws TakhinException if the group can't be joined or its offsets can't be committed
      */
-    public static void run(Invocation invocation, ConsumerGroupRequest request, RecordWriter writer)
+    public static void run(
+            Invocation invocation, ConsumerGroupRequest request, RecordWriter writer, UnaryOperator<String> topicIds)
             throws IOException, InterruptedException {
         LibraryLogs.disable();
         var limit = new TimeLimit(request);
         RecordOutput.warnOfSocket(invocation, request);
+        var recreated =
+                new RecreatedTopics(request.group(), request.topics(), topicIds, invocation::warn, System.nanoTime());
 
         try (var consumer = new KafkaConsumer<>(
                 KafkaClients.consumerConfigs(request), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -106,7 +117,7 @@ public final class ConsumerGroupConsumption {
             try (Closeable _ = () -> leave(consumer, limit);
                     var output = new RecordOutput(writer, invocation, window.orElse(null))) {
 
-                var member = new ConsumerGroupConsumption(invocation, request, limit, output);
+                var member = new ConsumerGroupConsumption(invocation, request, limit, output, recreated);
                 try {
                     limit.enforce(() -> member.consume(consumer));
                 } finally {
@@ -185,6 +196,7 @@ public final class ConsumerGroupConsumption {
             var records = consumer.poll(POLL);
             write(consumer, records, startNs);
             if (!records.isEmpty()) {
+                recreated.checkIfDue(System.nanoTime());
                 lastNs = clock.getAsLong();
             }
             if (count >= request.countMax().orElse(Long.MAX_VALUE)
@@ -192,6 +204,7 @@ public final class ConsumerGroupConsumption {
                     || isOver(consumer, partitions, startNs)) {
                 gaps.ended(consumer);
                 finish(consumer, startNs);
+                recreated.check();
                 warnOfUnreadRecords(consumer);
                 deleted.requireNoneMissed();
                 return;

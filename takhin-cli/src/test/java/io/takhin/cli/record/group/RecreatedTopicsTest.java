@@ -1,0 +1,54 @@
+package io.takhin.cli.record.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class RecreatedTopicsTest {
+
+    private final Map<String, String> ids = new HashMap<>(Map.of("orders", "first"));
+    private final List<String> warnings = new ArrayList<>();
+    private final RecreatedTopics topics =
+            new RecreatedTopics("billing", List.of("orders", "later"), this::idOf, warnings::add, 0);
+
+    @Test
+    void warnsOnceOfATopicThatWasCreatedAgain() {
+        // Given
+        ids.remove("orders");
+        topics.check();
+        ids.put("orders", "second");
+
+        // When
+        topics.checkIfDue(TimeUnit.SECONDS.toNanos(5));
+        var whenDue = List.copyOf(warnings);
+        topics.check();
+
+        // Then
+        assertEquals(1, whenDue.size());
+        assertEquals(whenDue, warnings);
+        assertTrue(warnings.getFirst().startsWith("topic orders was deleted and created again"), warnings::toString);
+    }
+
+    @Test
+    void doesNotWarnOfATopicThatIsCreatedForTheFirstTime() {
+        // When
+        ids.put("later", "first");
+        topics.check();
+
+        // Then
+        assertEquals(List.of(), warnings);
+    }
+
+    private String idOf(String topic) {
+        return Optional.ofNullable(ids.get(topic)).orElseThrow(() -> TakhinException.of(ErrorCode.NOT_FOUND, topic));
+    }
+}
