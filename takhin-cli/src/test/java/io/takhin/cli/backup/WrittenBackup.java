@@ -177,7 +177,8 @@ final class WrittenBackup implements ClusterSource {
                 List.of(),
                 List.of(),
                 mirrored,
-                restoring);
+                restoring,
+                List.of());
         var extents = ids.values().stream()
                 .map(id -> new Cut.Extent(
                         id,

@@ -8,6 +8,7 @@ import io.takhin.common.model.TopicId;
 import io.takhin.common.model.TopicNames;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
+import io.takhin.common.security.ConfigRequester;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,10 @@ public record BackupMetadata(
         List<String> mirrored,
 
         @Doc("The topics whose restore from a backup has not finished, by name; absent if there are none.") @Nullable
-        List<String> restoring) {
+        List<String> restoring,
+
+        @Doc("The users who have set the dead-letter configs of share groups.")
+        List<ConfigRequester> requesters) {
 
     /** Copies the collections. */
     public BackupMetadata {
@@ -52,6 +56,7 @@ public record BackupMetadata(
         quotas = List.copyOf(quotas);
         mirrored = mirrored == null || mirrored.isEmpty() ? null : List.copyOf(mirrored);
         restoring = restoring == null || restoring.isEmpty() ? null : List.copyOf(restoring);
+        requesters = List.copyOf(requesters);
     }
 
     /** Whether a mirror writes the topic with this name. */

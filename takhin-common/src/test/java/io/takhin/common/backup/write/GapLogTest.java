@@ -62,7 +62,8 @@ class GapLogTest {
                 List.of(),
                 List.of(),
                 null,
-                null);
+                null,
+                List.of());
     }
 
     /** Like the source of {@code backup create}, it does not know where a recovery has continued a log. */

@@ -79,9 +79,7 @@ public record ClusterReports(
                 topics.size(),
                 topics.stream().mapToInt(TopicState::partitionCount).sum(),
                 state.metadata().featureLevel(),
-                state.metadata().control().nodeConfigs().stream()
-                        .filter(config -> !config.name().startsWith(ClusterControl.REQUESTER))
-                        .toList(),
+                state.metadata().control().nodeConfigs(),
                 kafkaProtocol);
     }
 

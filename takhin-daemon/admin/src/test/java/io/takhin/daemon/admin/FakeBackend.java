@@ -8,6 +8,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.Expirations;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
@@ -144,6 +145,24 @@ public final class FakeBackend implements Backend {
                         new MetadataCommand.AddPartitions(found.id(), wanted.total(), wanted.assignment()),
                         found.id(),
                         options));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> alterConsumerGroupConfigs(
+            String group, ConfigChange change, List<ConfigRequester> requesters, ChangeOptions options) {
+        if (!options.dryRun()) {
+            apply(new MetadataCommand.AlterConsumerGroupConfigs(group, change.set(), change.remove(), requesters));
+        }
+        return done(Outcome.done(image.control()));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> registerBackupWriter(
+            String writer, List<String> forgotten, ChangeOptions options) {
+        if (!options.dryRun()) {
+            apply(new MetadataCommand.RegisterBackupWriter(writer, forgotten));
+        }
+        return done(Outcome.done(image.control()));
     }
 
     @Override

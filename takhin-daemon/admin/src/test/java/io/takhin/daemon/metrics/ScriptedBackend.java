@@ -4,6 +4,7 @@ import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.ClusterControl;
@@ -214,6 +215,18 @@ final class ScriptedBackend implements Backend {
     @Override
     public CompletableFuture<Outcome<ClusterControl>> alterNodeConfigs(
             String node, ConfigChange change, ChangeOptions how) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> alterConsumerGroupConfigs(
+            String group, ConfigChange change, List<ConfigRequester> requesters, ChangeOptions how) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> registerBackupWriter(
+            String writer, List<String> forgotten, ChangeOptions how) {
         throw new UnsupportedOperationException();
     }
 

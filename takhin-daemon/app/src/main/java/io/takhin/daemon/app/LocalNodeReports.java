@@ -79,7 +79,8 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
     public int acknowledge(boolean deleteUnreadable) {
         boolean recovered = DeletionPause.keepsCopies(state.metadata());
         if (recovered) {
-            remove(ClusterControl.DELETION_PAUSE, DeletionPause.CONFIGS);
+            var acknowledged = state.get().acknowledgeRecovery(ChangeOptions.DEFAULT);
+            var _ = Call.within(ChangeOptions.DEFAULT.timeout()).change(acknowledged);
         }
         return (recovered ? 1 : 0) + faults.acknowledge(deleteUnreadable);
     }
@@ -89,15 +90,11 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
         var former = DisputedDefaults.in(state.metadata().control())
                 .ofFormerNodes(id -> state.cluster().nodes().stream().anyMatch(node -> node.id() == id));
         if (!former.isEmpty()) {
-            remove(ClusterControl.DISPUTED_DEFAULTS, former);
+            var change = new ConfigChange(Map.of(), former);
+            var changed = state.get().alterNodeConfigs(ClusterControl.DISPUTED_DEFAULTS, change, ChangeOptions.DEFAULT);
+            var _ = Call.within(ChangeOptions.DEFAULT.timeout()).change(changed);
         }
         return former.size();
-    }
-
-    private void remove(String key, List<String> configs) {
-        var change = new ConfigChange(Map.of(), configs);
-        var changed = state.get().alterNodeConfigs(key, change, ChangeOptions.DEFAULT);
-        var _ = Call.within(ChangeOptions.DEFAULT.timeout()).change(changed);
     }
 
     @Override

@@ -706,8 +706,6 @@ class SecuredNodeIT {
                     owner,
                     "payers",
                     Map.of("errors.deadletterqueue.copy.record.enable", "true", "share.auto.offset.reset", "earliest"));
-            var _ = failure(() -> ShareClients.configure(
-                    other, "payers", Map.of("takhin.requester.errors.deadletterqueue.topic.name", "{}")));
         }
         var values = new ArrayList<String>();
         try (var member = ShareClients.member(kafka, "payers", "salaries", ops);

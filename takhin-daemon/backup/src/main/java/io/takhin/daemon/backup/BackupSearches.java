@@ -7,11 +7,11 @@ import io.takhin.common.backup.Tasks;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
-import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.BlockingCall;
 import java.io.IOException;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Semaphore;
@@ -57,8 +57,7 @@ final class BackupSearches implements AutoCloseable {
                         Catalog.read(store, backend.cluster().clusterId()),
                         options.secret().get().stream().toList(),
                         threads);
-                var writers =
-                        image.control().configsOf(ClusterControl.BACKUP_WRITERS).keySet();
+                var writers = new TreeSet<>(image.control().backupWriters());
                 return Outcome.done(new DiscardedRecordsSearch(
                                 options.url(), reader, cluster, Backup.metadataOf(image, Map.of()), writers)
                         .run(request));

@@ -154,7 +154,8 @@ record ClusterOffsets(Backend backend, BackupPeers peers, TopicConfigRules rules
                 security.acls(),
                 security.quotas().stream().map(ClientQuota::view).toList(),
                 names(image, topic -> topic.mirror() != null && !MirrorLink.RESTORE.equals(topic.mirror())),
-                names(image, topic -> MirrorLink.RESTORE.equals(topic.mirror())));
+                names(image, topic -> MirrorLink.RESTORE.equals(topic.mirror())),
+                image.control().requesters());
     }
 
     private static List<String> names(MetadataImage image, Predicate<TopicState> selected) {

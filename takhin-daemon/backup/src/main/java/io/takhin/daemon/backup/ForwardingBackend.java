@@ -2,6 +2,7 @@ package io.takhin.daemon.backup;
 
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -16,6 +17,7 @@ import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ClusterAdmin;
 import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NewPartitions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.PeerLink;
@@ -151,6 +153,23 @@ abstract class ForwardingBackend implements Backend {
     @Override
     public CompletableFuture<Outcome<TopicState>> addPartitions(String topic, int total, ChangeOptions options) {
         return backend.addPartitions(topic, total, options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> alterConsumerGroupConfigs(
+            String group, ConfigChange change, List<ConfigRequester> requesters, ChangeOptions options) {
+        return backend.alterConsumerGroupConfigs(group, change, requesters, options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> registerBackupWriter(
+            String writer, List<String> forgotten, ChangeOptions options) {
+        return backend.registerBackupWriter(writer, forgotten, options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> acknowledgeRecovery(ChangeOptions options) {
+        return backend.acknowledgeRecovery(options);
     }
 
     @Override

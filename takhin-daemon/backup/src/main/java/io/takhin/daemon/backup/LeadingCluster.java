@@ -5,12 +5,10 @@ import io.takhin.common.backup.write.Cut;
 import io.takhin.common.backup.write.Upload;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.net.BandwidthLimit;
-import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.MetadataIndex;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.BlockingCall;
 import io.takhin.daemon.port.ChangeOptions;
-import io.takhin.daemon.port.ConfigChange;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -19,6 +17,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -85,20 +84,15 @@ final class LeadingCluster implements BackupSession.Cluster {
     @Override
     public Set<String> writers() throws IOException {
         requireLeader();
-        return backend.metadata()
-                .control()
-                .configsOf(ClusterControl.BACKUP_WRITERS)
-                .keySet();
+        return new TreeSet<>(backend.metadata().control().backupWriters());
     }
 
     @Override
     public Set<String> register(String writer, List<String> forgotten) throws IOException {
         requireLeader();
-        var change = new ConfigChange(Map.of(writer, ""), forgotten);
-        var changed = backend.alterNodeConfigs(ClusterControl.BACKUP_WRITERS, change, ChangeOptions.DEFAULT);
-        return BackupPeers.done(changed, System.nanoTime() + TIMEOUT.toNanos())
-                .configsOf(ClusterControl.BACKUP_WRITERS)
-                .keySet();
+        var registered = backend.registerBackupWriter(writer, forgotten, ChangeOptions.DEFAULT);
+        var control = BackupPeers.done(registered, System.nanoTime() + TIMEOUT.toNanos());
+        return new TreeSet<>(control.backupWriters());
     }
 
     @Override

@@ -196,7 +196,8 @@ final class SimulatedCluster implements BackupSession.Cluster, ConsistentCut.Clu
                         List.of(),
                         List.of(),
                         null,
-                        null);
+                        null,
+                        List.of());
     }
 
     void compact() {

@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster;
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.admin.RaftAdmin;
 import io.takhin.daemon.cluster.admission.PeerRegistry;
@@ -250,6 +251,23 @@ public final class RaftBackend implements Backend {
     public CompletableFuture<Outcome<ClusterControl>> alterNodeConfigs(
             String node, ConfigChange change, ChangeOptions how) {
         return open(() -> changes.alterNode(node, change, how));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> alterConsumerGroupConfigs(
+            String group, ConfigChange change, List<ConfigRequester> requesters, ChangeOptions how) {
+        return open(() -> changes.alterConsumerGroupConfigs(group, change, requesters, how));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> registerBackupWriter(
+            String writer, List<String> forgotten, ChangeOptions how) {
+        return open(() -> changes.registerBackupWriter(writer, forgotten, how));
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> acknowledgeRecovery(ChangeOptions how) {
+        return open(() -> changes.acknowledgeRecovery(how));
     }
 
     @Override

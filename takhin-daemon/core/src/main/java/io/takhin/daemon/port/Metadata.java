@@ -1,6 +1,7 @@
 package io.takhin.daemon.port;
 
 import io.takhin.common.model.TopicId;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.ClusterControl;
@@ -31,12 +32,27 @@ public interface Metadata extends ClusterState {
     CompletableFuture<Outcome<TopicState>> alterConfigs(String topic, ConfigChange change, ChangeOptions options);
 
     /**
-     * Sets and removes configs of a node, by its id, of all nodes ({@link ClusterControl#ALL_NODES}), or of a consumer
-     * group ({@link ClusterControl#group}). They become effective on every node shortly after completion. The caller
-     * has validated the names and values.
+     * Sets and removes configs of a node, by its id, or of all nodes ({@link ClusterControl#ALL_NODES}). They become
+     * effective on every node shortly after completion. The caller has validated the names and values.
      */
     CompletableFuture<Outcome<ClusterControl>> alterNodeConfigs(
             String node, ConfigChange change, ChangeOptions options);
+
+    /**
+     * Sets and removes configs of a consumer group, and replaces the requesters of these configs by the given ones. The
+     * configs become effective on every node shortly after completion. The caller has validated the names and values.
+     */
+    CompletableFuture<Outcome<ClusterControl>> alterConsumerGroupConfigs(
+            String group, ConfigChange change, List<ConfigRequester> requesters, ChangeOptions options);
+
+    /** Adds a writer to {@link ClusterControl#backupWriters}, and removes the forgotten ones. */
+    CompletableFuture<Outcome<ClusterControl>> registerBackupWriter(
+            String writer, List<String> forgotten, ChangeOptions options);
+
+    /** Ends the pause of deletions after a recovery. A standalone node never has such a pause. */
+    default CompletableFuture<Outcome<ClusterControl>> acknowledgeRecovery(ChangeOptions options) {
+        return CompletableFuture.completedFuture(Outcome.done(metadata().control()));
+    }
 
     /**
      * Stores requests to move partitions to other nodes, all or none; the records are copied afterwards. The caller has

@@ -3,6 +3,7 @@ package io.takhin.daemon.direct;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -140,6 +141,20 @@ public final class DirectBackend implements Backend {
     public CompletableFuture<Outcome<TopicState>> alterConfigs(
             String topic, ConfigChange change, ChangeOptions options) {
         return change(MetadataChange.alterConfigs(topic, change), options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> alterConsumerGroupConfigs(
+            String group, ConfigChange change, List<ConfigRequester> requesters, ChangeOptions options) {
+        var alter = new MetadataCommand.AlterConsumerGroupConfigs(group, change.set(), change.remove(), requesters);
+        return change(MetadataChange.of(alter, (_, after) -> after.control()), options);
+    }
+
+    @Override
+    public CompletableFuture<Outcome<ClusterControl>> registerBackupWriter(
+            String writer, List<String> forgotten, ChangeOptions options) {
+        var register = new MetadataCommand.RegisterBackupWriter(writer, forgotten);
+        return change(MetadataChange.of(register, (_, after) -> after.control()), options);
     }
 
     @Override

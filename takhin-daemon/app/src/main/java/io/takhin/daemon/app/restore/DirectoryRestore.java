@@ -216,7 +216,7 @@ public final class DirectoryRestore {
             bytes = records.fill(observer, progress);
             image = image.with(List.of(new MetadataEvent.ProducerIdsAllocated(
                     records.nextProducerId(), MetadataMachine.PRODUCER_IDS_SKIPPED)));
-            image = accepted(image, MetadataIndex.restoredAfter(records.term()));
+            image = MetadataIndex.restoredAfter(image, records.term());
             InitialSnapshots.write(directory, ids, records.term(), image, replicas, records.producers());
             InitialRaftLogs.write(directory, ids, node.id(), node.raft(), records.term());
         }
@@ -246,6 +246,12 @@ public final class DirectoryRestore {
                     image,
                     new MetadataCommand.AlterNodeConfigs(
                             config.node(), Map.of(config.name(), config.value()), List.of()));
+        }
+        for (var requester : saved.requesters()) {
+            image = accepted(
+                    image,
+                    new MetadataCommand.AlterConsumerGroupConfigs(
+                            requester.group(), Map.of(), List.of(), List.of(requester)));
         }
         for (var topic : saved.topics()) {
             image = accepted(

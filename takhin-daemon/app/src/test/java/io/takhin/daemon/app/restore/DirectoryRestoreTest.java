@@ -26,6 +26,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.security.Authorization;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.common.store.ObjectStores;
 import io.takhin.daemon.app.NodeSnapshots;
 import io.takhin.daemon.cluster.apply.DataGroup;
@@ -75,6 +76,7 @@ class DirectoryRestoreTest {
     private Path backup;
 
     private final List<BackupMetadata.User> users = new ArrayList<>();
+    private final List<ConfigRequester> requesters = new ArrayList<>();
 
     @Test
     void fillsAnEmptyDirectoryOnce() throws IOException {
@@ -115,6 +117,21 @@ class DirectoryRestoreTest {
                                 LogPosition.START)
                         .term()
                 >= 10_000);
+    }
+
+    @Test
+    void restoresTheRequestersOfDeadLetterConfigs() throws IOException {
+        // Given
+        requesters.add(new ConfigRequester(
+                "payers", "errors.deadletterqueue.topic.name", "User:mallet", "10.0.0.1", List.of("staff")));
+
+        // When
+        restore(stored().get());
+
+        // Then
+        var snapshot = NodeSnapshots.of(directory, RaftGroupIds.METADATA).newest();
+        var restored = MetadataGroup.imageOf(snapshot.orElseThrow().body());
+        assertEquals(requesters, restored.control().requesters());
     }
 
     @Test
@@ -409,7 +426,8 @@ class DirectoryRestoreTest {
                 List.of(),
                 List.of(),
                 null,
-                null);
+                null,
+                requesters);
         var point = new RestorePoint(
                 key(timeMs),
                 new RestorePoint.Facts(timeMs, 3, 0, "", List.of(), null, List.of()),

@@ -14,13 +14,10 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.RaftBackend;
 import io.takhin.daemon.cluster.apply.SimulatedFile;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.metadata.ClusterControl;
-import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.ReplicaTarget;
 import io.takhin.daemon.core.metadata.RequestedMove;
 import io.takhin.daemon.port.ChangeOptions;
-import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NewPartitions;
 import io.takhin.daemon.port.NewTopic;
 import java.time.Duration;
@@ -359,12 +356,10 @@ final class Commands {
 
     /** Ends the pause of deletions after a recovery. */
     void acknowledge() {
-        var change = new ConfigChange(Map.of(), DeletionPause.CONFIGS);
         run(
                 "health --acknowledge",
                 "",
-                backend -> done(backend.alterNodeConfigs(ClusterControl.DELETION_PAUSE, change, HOW))
-                        .last());
+                backend -> done(backend.acknowledgeRecovery(HOW)).last());
     }
 
     /** Accepts what a dry run shows. */

@@ -207,6 +207,11 @@ public final class MetadataGroup implements ClusterMachine {
             case MetadataCommand.ChangeMirror(MirrorChange.DeleteCopy delete) ->
                 CommandReply.topic(before.topic(delete.topic()).orElse(null), index);
             case MetadataCommand.ChangeMirror _ -> CommandReply.value(0, index);
+            case MetadataCommand.AlterConsumerGroupConfigs _,
+                    MetadataCommand.PauseDeletions _,
+                    MetadataCommand.BeginRecoveryEpoch _,
+                    MetadataCommand.AcknowledgeRecovery _,
+                    MetadataCommand.RegisterBackupWriter _ -> CommandReply.value(0, index);
             case MetadataCommand.HoldLeaders hold -> CommandReply.value(0, index);
         };
     }

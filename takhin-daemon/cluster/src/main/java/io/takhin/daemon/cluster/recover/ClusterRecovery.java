@@ -15,7 +15,6 @@ import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.VoteDriver;
 import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.metadata.MetadataCommand;
-import io.takhin.daemon.core.metadata.MetadataIndex;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.peer.RecoveryEpoch;
@@ -60,8 +59,8 @@ public record ClusterRecovery(
      */
     public static List<ByteBuffer> firstCommands(RecoveryEpoch epoch) {
         var commands = new ArrayList<MetadataCommand>(List.of(
-                DeletionPause.begin(),
-                MetadataIndex.beginEpoch(epoch.number()),
+                new MetadataCommand.PauseDeletions(),
+                new MetadataCommand.BeginRecoveryEpoch(epoch.number()),
                 new MetadataCommand.AbandonChange(null)));
         epoch.survivors().forEach(id -> commands.add(new MetadataCommand.DrainNode(id, false, false)));
         for (int n = 0; n < MetadataMachine.PRODUCER_IDS_SKIPPED; n += MetadataMachine.PRODUCER_IDS_MAX) {

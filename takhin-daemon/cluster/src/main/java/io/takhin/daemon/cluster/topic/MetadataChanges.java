@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.topic;
 
 import static io.takhin.daemon.cluster.group.AsyncOutcomes.whenDone;
 
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
 import io.takhin.daemon.cluster.group.RaftGroups;
@@ -35,6 +36,21 @@ public record MetadataChanges(RaftGroups groups) {
     public CompletableFuture<Outcome<ClusterControl>> alterNode(String node, ConfigChange change, ChangeOptions how) {
         return ofCluster(
                 new MetadataCommand.AlterNodeConfigs(node, change.set(), change.remove()), MetadataImage::control, how);
+    }
+
+    public CompletableFuture<Outcome<ClusterControl>> alterConsumerGroupConfigs(
+            String group, ConfigChange change, List<ConfigRequester> requesters, ChangeOptions how) {
+        var alter = new MetadataCommand.AlterConsumerGroupConfigs(group, change.set(), change.remove(), requesters);
+        return ofCluster(alter, MetadataImage::control, how);
+    }
+
+    public CompletableFuture<Outcome<ClusterControl>> registerBackupWriter(
+            String writer, List<String> forgotten, ChangeOptions how) {
+        return ofCluster(new MetadataCommand.RegisterBackupWriter(writer, forgotten), MetadataImage::control, how);
+    }
+
+    public CompletableFuture<Outcome<ClusterControl>> acknowledgeRecovery(ChangeOptions how) {
+        return ofCluster(new MetadataCommand.AcknowledgeRecovery(), MetadataImage::control, how);
     }
 
     public CompletableFuture<Outcome<ClusterControl>> reassign(List<RequestedMove> moves, ChangeOptions how) {

@@ -5,6 +5,7 @@ import io.takhin.common.admin.mirror.MirrorSettings;
 import io.takhin.common.admin.mirror.MirrorSource;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.DataGroupStage;
@@ -66,7 +67,16 @@ final class SampleEntries {
         // The last one deletes the topic.
         all.addAll(all.size() - 1, placement());
         all.addAll(mirror());
+        all.addAll(recovery());
         return all;
+    }
+
+    /** A recovery of the metadata, and its acknowledgement. */
+    private static List<MetadataCommand> recovery() {
+        return List.of(
+                new MetadataCommand.PauseDeletions(),
+                new MetadataCommand.BeginRecoveryEpoch(1),
+                new MetadataCommand.AcknowledgeRecovery());
     }
 
     /** The life of a mirror with one topic. */
@@ -95,6 +105,7 @@ final class SampleEntries {
         var before = new Membership(List.of(new NodeAddress(1, "db1:7000")), List.of());
         var change = new MembershipChange(
                 "c1", "add-voter 4", List.of(before.withVoter(node)), 0, before, before, false, 77);
+        var deadLetters = "errors.deadletterqueue.topic.name";
         return List.of(
                 new MetadataCommand.FormatCluster("Fh3kS9vQTl2bXn0w", 2, List.of(1, 2, 3, 4)),
                 new MetadataCommand.RaiseFeatureLevel(level, "0.2.0"),
@@ -115,6 +126,12 @@ final class SampleEntries {
                 new MetadataCommand.RollBackChange("c1"),
                 new MetadataCommand.AbandonChange(null),
                 new MetadataCommand.DrainNode(2, true),
+                new MetadataCommand.AlterConsumerGroupConfigs(
+                        "payers",
+                        Map.of(deadLetters, "dlq.payers"),
+                        List.of("share.auto.offset.reset"),
+                        List.of(new ConfigRequester("payers", deadLetters, "User:bob", "10.0.0.1", List.of("staff")))),
+                new MetadataCommand.RegisterBackupWriter("00000002-0000000b", List.of("00000001-0000000a")),
                 new MetadataCommand.HoldLeaders(99),
                 new MetadataCommand.ChangeSecurity(new SecurityChange.DeleteUser("alice"), "c2VjcmV0"),
                 new MetadataCommand.ChangeSecurity(

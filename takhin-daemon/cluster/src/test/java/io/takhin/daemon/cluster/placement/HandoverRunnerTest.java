@@ -14,7 +14,6 @@ import io.takhin.daemon.core.metadata.Decision;
 import io.takhin.daemon.core.metadata.HandoverStep;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
-import io.takhin.daemon.core.metadata.MetadataIndex;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.placement.HandoverSteps;
@@ -145,7 +144,7 @@ class HandoverRunnerTest implements HandoverRunner.DataGroups {
     void aDataGroupAdoptsPartitionsAlthoughItKnowsMetadataThatARecoveryHasLost() throws IOException {
         // Given
         decide(new HandoverRunner(this).run(start(0), metadata, index + 1000));
-        decide(MetadataIndex.beginEpoch(1));
+        decide(new MetadataCommand.BeginRecoveryEpoch(1));
 
         // When
         decide(new HandoverRunner(this).run(start(1), metadata, index));

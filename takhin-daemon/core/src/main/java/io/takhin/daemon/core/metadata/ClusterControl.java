@@ -1,6 +1,7 @@
 package io.takhin.daemon.core.metadata;
 
 import io.takhin.common.admin.cluster.NodeConfig;
+import io.takhin.common.security.ConfigRequester;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of the metadata that describes the cluster itself rather than its topics: membership changes, drained nodes,
- * dynamic configs and the placement of data groups.
+ * dynamic configs, the placement of data groups, recoveries and the writers of the backup.
  *
  * @param change the membership change in progress
  * @param last the id of the last completed change, empty before the first one
@@ -23,8 +24,11 @@ import org.jspecify.annotations.Nullable;
  * @param leadersHeldUntilMs time until which leaders are not rebalanced, in ms since the epoch
  * @param configs broker configs set at run time, by name: of a node under its id, of all nodes under
  *     {@link #ALL_NODES}, of a consumer group under {@link #group}
+ * @param requesters the users who have set dead-letter configs in {@code configs}; clients can't see them
  * @param placements on which nodes the data groups are; null on a standalone node, see {@link #placement}
  * @param mirrors the mirrors by name; null if there are none, see {@link #allMirrors}
+ * @param recovery what recoveries and a restore have left behind
+ * @param backupWriters the ids of the recent writers of the continuous backup, sorted
  */
 public record ClusterControl(
         @Nullable MembershipChange change,
@@ -33,12 +37,15 @@ public record ClusterControl(
         List<Integer> drained,
         long leadersHeldUntilMs,
         SortedMap<String, SortedMap<String, String>> configs,
+        List<ConfigRequester> requesters,
         @Nullable ClusterPlacement placements,
-        @Nullable List<Mirror> mirrors) {
+        @Nullable List<Mirror> mirrors,
+        RecoveryState recovery,
+        List<String> backupWriters) {
 
     /** No settings. */
-    public static final ClusterControl NONE =
-            new ClusterControl(null, "", false, List.of(), 0, new TreeMap<>(), null, null);
+    public static final ClusterControl NONE = new ClusterControl(
+            null, "", false, List.of(), 0, new TreeMap<>(), List.of(), null, null, RecoveryState.NONE, List.of());
 
     /** The key for the configs of all nodes. */
     public static final String ALL_NODES = "";
@@ -46,22 +53,8 @@ public record ClusterControl(
     /** The config that limits what a node copies from others, in bytes per second (KIP-73). */
     public static final String COPY_THROTTLE = "follower.replication.throttled.rate";
 
-    /**
-     * The key under which the ids of the recent writers of the continuous backup are stored, each as the name of a
-     * config.
-     */
-    public static final String BACKUP_WRITERS = "backup:";
-
-    /** The key for the {@link DeletionPause}. */
-    public static final String DELETION_PAUSE = "recovery:";
-
     /** The key for the {@link DisputedDefaults}. */
     public static final String DISPUTED_DEFAULTS = "defaults:";
-
-    /**
-     * The prefix of the hidden configs that record which user set another config. Clients can neither see nor set them.
-     */
-    public static final String REQUESTER = "takhin.requester.";
 
     private static final String GROUP = "group:";
 
@@ -71,7 +64,11 @@ public record ClusterControl(
         var copy = new TreeMap<String, SortedMap<String, String>>();
         configs.forEach((node, own) -> copy.put(node, Collections.unmodifiableSortedMap(new TreeMap<>(own))));
         configs = Collections.unmodifiableSortedMap(copy);
+        requesters = requesters.stream()
+                .sorted(Comparator.comparing(ConfigRequester::group).thenComparing(ConfigRequester::config))
+                .toList();
         mirrors = mirrors == null || mirrors.isEmpty() ? null : List.copyOf(mirrors);
+        backupWriters = backupWriters.stream().sorted().distinct().toList();
     }
 
     /** Where the data groups are. */
@@ -109,8 +106,11 @@ public record ClusterControl(
                 drained,
                 leadersHeldUntilMs,
                 configs,
+                requesters,
                 newPlacement.equals(ClusterPlacement.NONE) ? null : newPlacement,
-                mirrors);
+                mirrors,
+                recovery,
+                backupWriters);
     }
 
     /** The key for the configs of a consumer group. */
@@ -120,7 +120,7 @@ public record ClusterControl(
 
     /** Whether only the cluster itself sets the configs with this key. */
     static boolean isInternal(String key) {
-        return List.of(BACKUP_WRITERS, DELETION_PAUSE, DISPUTED_DEFAULTS).contains(key);
+        return key.equals(DISPUTED_DEFAULTS);
     }
 
     /** All configs as admin clients and backups see them. */
@@ -154,31 +154,113 @@ public record ClusterControl(
 
     ClusterControl with(@Nullable MembershipChange newChange) {
         return new ClusterControl(
-                newChange, last, lastFailed, drained, leadersHeldUntilMs, configs, placements, mirrors);
+                newChange,
+                last,
+                lastFailed,
+                drained,
+                leadersHeldUntilMs,
+                configs,
+                requesters,
+                placements,
+                mirrors,
+                recovery,
+                backupWriters);
     }
 
     ClusterControl ended(MembershipChange ended) {
         return new ClusterControl(
-                null, ended.id(), ended.rollingBack(), drained, leadersHeldUntilMs, configs, placements, mirrors);
+                null,
+                ended.id(),
+                ended.rollingBack(),
+                drained,
+                leadersHeldUntilMs,
+                configs,
+                requesters,
+                placements,
+                mirrors,
+                recovery,
+                backupWriters);
     }
 
     ClusterControl with(List<Integer> newDrained) {
         return new ClusterControl(
-                change, last, lastFailed, newDrained, leadersHeldUntilMs, configs, placements, mirrors);
+                change,
+                last,
+                lastFailed,
+                newDrained,
+                leadersHeldUntilMs,
+                configs,
+                requesters,
+                placements,
+                mirrors,
+                recovery,
+                backupWriters);
     }
 
     ClusterControl heldUntil(long untilMs) {
-        return new ClusterControl(change, last, lastFailed, drained, untilMs, configs, placements, mirrors);
+        return new ClusterControl(
+                change,
+                last,
+                lastFailed,
+                drained,
+                untilMs,
+                configs,
+                requesters,
+                placements,
+                mirrors,
+                recovery,
+                backupWriters);
     }
 
-    ClusterControl withConfigs(String node, Map<String, String> own) {
+    ClusterControl withConfigs(String node, Map<String, String> own, List<ConfigRequester> newRequesters) {
         var all = new TreeMap<>(configs);
         if (own.isEmpty()) {
             all.remove(node);
         } else {
             all.put(node, new TreeMap<>(own));
         }
-        return new ClusterControl(change, last, lastFailed, drained, leadersHeldUntilMs, all, placements, mirrors);
+        return new ClusterControl(
+                change,
+                last,
+                lastFailed,
+                drained,
+                leadersHeldUntilMs,
+                all,
+                newRequesters,
+                placements,
+                mirrors,
+                recovery,
+                backupWriters);
+    }
+
+    ClusterControl withRecovery(RecoveryState newRecovery) {
+        return new ClusterControl(
+                change,
+                last,
+                lastFailed,
+                drained,
+                leadersHeldUntilMs,
+                configs,
+                requesters,
+                placements,
+                mirrors,
+                newRecovery,
+                backupWriters);
+    }
+
+    ClusterControl withBackupWriters(List<String> newWriters) {
+        return new ClusterControl(
+                change,
+                last,
+                lastFailed,
+                drained,
+                leadersHeldUntilMs,
+                configs,
+                requesters,
+                placements,
+                mirrors,
+                recovery,
+                newWriters);
     }
 
     /** The mirrors, by name. */
@@ -199,6 +281,17 @@ public record ClusterControl(
                         allMirrors().stream().filter(other -> !other.name().equals(name)), Stream.ofNullable(mirror))
                 .sorted(Comparator.comparing(Mirror::name))
                 .toList();
-        return new ClusterControl(change, last, lastFailed, drained, leadersHeldUntilMs, configs, placements, all);
+        return new ClusterControl(
+                change,
+                last,
+                lastFailed,
+                drained,
+                leadersHeldUntilMs,
+                configs,
+                requesters,
+                placements,
+                all,
+                recovery,
+                backupWriters);
     }
 }

@@ -39,6 +39,11 @@ public final class CommandLevels {
                     MetadataCommand.DrainNode _,
                     MetadataCommand.ChangeSecurity _,
                     MetadataCommand.ChangeMirror _,
+                    MetadataCommand.AlterConsumerGroupConfigs _,
+                    MetadataCommand.PauseDeletions _,
+                    MetadataCommand.BeginRecoveryEpoch _,
+                    MetadataCommand.AcknowledgeRecovery _,
+                    MetadataCommand.RegisterBackupWriter _,
                     MetadataCommand.HoldLeaders _ -> FeatureLevel.OLDEST;
         };
     }

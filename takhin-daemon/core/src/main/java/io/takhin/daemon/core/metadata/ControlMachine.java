@@ -6,9 +6,12 @@ import static io.takhin.daemon.core.Rejection.Reason.INVALID_REQUEST;
 import static io.takhin.daemon.core.metadata.MetadataEvent.ControlReplaced;
 
 import io.takhin.common.config.Limit;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.core.metadata.MetadataCommand.AdvanceChange;
+import io.takhin.daemon.core.metadata.MetadataCommand.AlterConsumerGroupConfigs;
 import io.takhin.daemon.core.metadata.MetadataCommand.AlterNodeConfigs;
 import io.takhin.daemon.core.metadata.MetadataCommand.DrainNode;
+import io.takhin.daemon.core.metadata.MetadataCommand.RegisterBackupWriter;
 import io.takhin.daemon.core.metadata.MetadataCommand.StartChange;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -134,7 +137,32 @@ final class ControlMachine {
         return changed(control, now -> now.heldUntil(untilMs));
     }
 
+    static Decision changeRecovery(ClusterControl control, UnaryOperator<RecoveryState> change) {
+        return changed(control, now -> now.withRecovery(change.apply(now.recovery())));
+    }
+
+    static Decision register(ClusterControl control, RegisterBackupWriter register) {
+        var writers = new ArrayList<>(control.backupWriters());
+        writers.removeAll(register.forgotten());
+        writers.add(register.writer());
+        return changed(control, now -> now.withBackupWriters(writers));
+    }
+
+    static Decision alterConsumerGroupConfigs(ClusterControl control, AlterConsumerGroupConfigs alter) {
+        var requesters = new ArrayList<>(control.requesters());
+        requesters.removeIf(earlier -> earlier.group().equals(alter.group())
+                && (alter.set().containsKey(earlier.config()) || alter.remove().contains(earlier.config())));
+        requesters.addAll(alter.requesters());
+        var configs = new AlterNodeConfigs(ClusterControl.group(alter.group()), alter.set(), alter.remove());
+        return alterConfigs(control, configs, requesters);
+    }
+
     static Decision alterConfigs(ClusterControl control, AlterNodeConfigs alter) {
+        return alterConfigs(control, alter, control.requesters());
+    }
+
+    private static Decision alterConfigs(
+            ClusterControl control, AlterNodeConfigs alter, List<ConfigRequester> requesters) {
         var both = alter.remove().stream().filter(alter.set()::containsKey).findFirst();
         if (both.isPresent()) {
             return Decision.reject(INVALID_REQUEST, "config " + both.get() + " is both set and removed");
@@ -142,21 +170,27 @@ final class ControlMachine {
         var own = new TreeMap<>(control.configsOf(alter.node()));
         own.putAll(alter.set());
         alter.remove().forEach(own::remove);
-        var next = control.withConfigs(alter.node(), own);
-        // Configs outlast their consumer groups and may fill the limit. Internal configs are not counted, so that
-        // backups and recoveries still work then.
+        var next = control.withConfigs(alter.node(), own, requesters);
         long chars = next.configs().entrySet().stream()
                 .filter(configs -> !ClusterControl.isInternal(configs.getKey()))
                 .flatMap(configs -> configs.getValue().entrySet().stream())
                 .mapToLong(config ->
                         config.getKey().length() + (long) config.getValue().length())
                 .sum();
+        chars += requesters.stream().mapToLong(ControlMachine::charsOf).sum();
         return chars > CONFIG_CHARS_MAX
                 ? Decision.reject(
                         INVALID_CONFIG,
                         "the configs of nodes and consumer groups have at most " + CONFIG_CHARS_MAX
                                 + " characters, not " + chars)
                 : changed(control, _ -> next);
+    }
+
+    private static long charsOf(ConfigRequester requester) {
+        var texts = Stream.of(requester.group(), requester.config(), requester.principal(), requester.address());
+        return Stream.concat(texts, requester.providerGroups().stream())
+                .mapToLong(String::length)
+                .sum();
     }
 
     private static Decision changed(ClusterControl control, UnaryOperator<ClusterControl> change) {

@@ -1,48 +1,31 @@
 package io.takhin.daemon.core.metadata;
 
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * The time between a recovery and its acknowledgement by an operator. The recovery may have returned the metadata to an
- * earlier state, so no records are deleted on the basis of that metadata. The pause is stored like a config, so that it
- * reaches all nodes and outlasts restarts. If only a data group was recovered, the pause applies only to the removed
- * replicas, which may have records that the replica chosen by the recovery lacks.
+ * earlier state, so no records are deleted on the basis of that metadata. If only a data group was recovered, the pause
+ * applies only to the removed replicas, which may have records that the replica chosen by the recovery lacks.
  */
 public final class DeletionPause {
 
-    private static final String CONFIG = "unacknowledged";
-    private static final String COPIES = "copies";
-
-    /** The names of the configs whose removal acknowledges a recovery. */
-    public static final List<String> CONFIGS = List.of(CONFIG, COPIES);
-
     private DeletionPause() {}
-
-    /** The command that begins the pause. */
-    public static MetadataCommand begin() {
-        return new MetadataCommand.AlterNodeConfigs(ClusterControl.DELETION_PAUSE, Map.of(CONFIG, ""), List.of());
-    }
 
     /** Whether the pause is in effect. */
     public static boolean isIn(MetadataImage image) {
-        return image.control().configsOf(ClusterControl.DELETION_PAUSE).containsKey(CONFIG);
+        return image.control().recovery().deletionsPaused();
     }
 
     /** Returns a copy of the image that is marked so that nodes keep removed replicas. */
     static MetadataImage keepingCopies(MetadataImage image) {
-        var configs = new TreeMap<>(image.control().configsOf(ClusterControl.DELETION_PAUSE));
-        configs.put(COPIES, "");
-        return image.with(List.of(new MetadataEvent.ControlReplaced(
-                image.control().withConfigs(ClusterControl.DELETION_PAUSE, configs))));
+        var control = image.control();
+        return image.with(new MetadataEvent.ControlReplaced(
+                control.withRecovery(control.recovery().keepingCopies())));
     }
 
     /** Whether any recovery has not been acknowledged, so that removed replicas are kept. */
     public static boolean keepsCopies(MetadataImage image) {
-        return isIn(image)
-                || image.control().configsOf(ClusterControl.DELETION_PAUSE).containsKey(COPIES);
+        return isIn(image) || image.control().recovery().copiesKept();
     }
 
     /** The health warning that removed replicas are kept; empty if they are not, or if the full pause is in effect. */

@@ -1,6 +1,7 @@
 package io.takhin.daemon.core.metadata;
 
 import io.takhin.common.model.TopicId;
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.core.security.SecurityChange;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +128,22 @@ public sealed interface MetadataCommand {
         public AlterNodeConfigs {
             set = Map.copyOf(set);
             remove = List.copyOf(remove);
+        }
+    }
+
+    /**
+     * Sets and resets configs of a consumer group. These configs lose their earlier requesters.
+     *
+     * @param requesters the requesters to store for configs of the consumer group
+     */
+    record AlterConsumerGroupConfigs(
+            String group, Map<String, String> set, List<String> remove, List<ConfigRequester> requesters)
+            implements MetadataCommand {
+        /** Copies the collections. */
+        public AlterConsumerGroupConfigs {
+            set = Map.copyOf(set);
+            remove = List.copyOf(remove);
+            requesters = List.copyOf(requesters);
         }
     }
 
@@ -276,4 +293,25 @@ public sealed interface MetadataCommand {
 
     /** Disables leader balancing until a time, in ms since the epoch, except for drained nodes. */
     record HoldLeaders(long untilMs) implements MetadataCommand {}
+
+    /** Begins the {@link DeletionPause} after a recovery of the metadata. */
+    record PauseDeletions() implements MetadataCommand {}
+
+    /** Begins a recovery epoch. From then on, each {@link MetadataIndex} is higher than those of earlier epochs. */
+    record BeginRecoveryEpoch(int number) implements MetadataCommand {}
+
+    /** Acknowledges all recoveries so far, which ends the {@link DeletionPause}. */
+    record AcknowledgeRecovery() implements MetadataCommand {}
+
+    /**
+     * Adds the id of a new writer of the continuous backup.
+     *
+     * @param forgotten the ids of earlier writers to remove
+     */
+    record RegisterBackupWriter(String writer, List<String> forgotten) implements MetadataCommand {
+        /** Copies the list. */
+        public RegisterBackupWriter {
+            forgotten = List.copyOf(forgotten);
+        }
+    }
 }

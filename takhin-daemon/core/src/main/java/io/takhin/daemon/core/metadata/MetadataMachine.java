@@ -107,6 +107,8 @@ public final class MetadataMachine {
             case AlterConfigs alter ->
                 TopicDecisions.ofStableTopic(image, alter.id(), topic -> alterConfigs(topic, alter));
             case AlterNodeConfigs alter -> ControlMachine.alterConfigs(image.control(), alter);
+            case MetadataCommand.AlterConsumerGroupConfigs alter ->
+                ControlMachine.alterConsumerGroupConfigs(image.control(), alter);
             case AllocateProducerIds(var count) -> allocate(image, count);
             case StartChange start -> ControlMachine.start(image.control(), start);
             case AdvanceChange advance -> ControlMachine.advance(image.control(), advance);
@@ -128,6 +130,13 @@ public final class MetadataMachine {
             case PlaceGroups(var placements) -> PlacementMachine.place(image, placements);
             case MetadataCommand.ChangeMirror(var change) -> MirrorMachine.decide(image, change);
             case HoldLeaders(var untilMs) -> ControlMachine.hold(image.control(), untilMs);
+            case MetadataCommand.PauseDeletions _ ->
+                ControlMachine.changeRecovery(image.control(), RecoveryState::pausingDeletions);
+            case MetadataCommand.BeginRecoveryEpoch(var number) ->
+                ControlMachine.changeRecovery(image.control(), recovery -> recovery.inEpoch(number));
+            case MetadataCommand.AcknowledgeRecovery _ ->
+                ControlMachine.changeRecovery(image.control(), RecoveryState::acknowledged);
+            case MetadataCommand.RegisterBackupWriter register -> ControlMachine.register(image.control(), register);
         };
     }
 

@@ -1,12 +1,20 @@
 package io.takhin.daemon.core.metadata;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.security.ConfigRequester;
 import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.MetadataCommand.AcknowledgeRecovery;
 import io.takhin.daemon.core.metadata.MetadataCommand.AdvanceChange;
+import io.takhin.daemon.core.metadata.MetadataCommand.AlterConsumerGroupConfigs;
+import io.takhin.daemon.core.metadata.MetadataCommand.BeginRecoveryEpoch;
 import io.takhin.daemon.core.metadata.MetadataCommand.DrainNode;
+import io.takhin.daemon.core.metadata.MetadataCommand.PauseDeletions;
+import io.takhin.daemon.core.metadata.MetadataCommand.RegisterBackupWriter;
 import io.takhin.daemon.core.metadata.MetadataCommand.RollBackChange;
 import io.takhin.daemon.core.metadata.MetadataCommand.StartChange;
 import java.util.List;
@@ -80,10 +88,90 @@ class ControlMachineTest {
                         ClusterControl.group("g"), Map.of("k", "v".repeat(499_999)), List.of()));
 
         // When
-        var recovered = after(full, MetadataIndex.beginEpoch(1));
+        var recovered = after(full, new BeginRecoveryEpoch(1));
 
         // Then
         assertEquals(1, MetadataIndex.range(recovered));
+    }
+
+    @Test
+    void anAcknowledgementEndsTheDeletionPauseAndKeepsTheRecoveryEpoch() {
+        // Given
+        var recovered = DeletionPause.keepingCopies(
+                after(MetadataImage.EMPTY, new PauseDeletions(), new BeginRecoveryEpoch(2)));
+
+        // When
+        var acknowledged = after(recovered, new AcknowledgeRecovery());
+
+        // Then
+        assertTrue(DeletionPause.isIn(recovered));
+        assertFalse(DeletionPause.keepsCopies(acknowledged));
+        assertEquals(MetadataIndex.of(2, 7), MetadataIndex.of(acknowledged, 7));
+    }
+
+    @Test
+    void aRecoveryOfADataGroupKeepsCopiesWithoutPausingOtherDeletions() {
+        // When
+        var recovered = DeletionPause.keepingCopies(MetadataImage.EMPTY);
+
+        // Then
+        assertTrue(DeletionPause.keepsCopies(recovered));
+        assertFalse(DeletionPause.isIn(recovered));
+    }
+
+    @Test
+    void aNewBackupWriterReplacesOnlyTheForgottenOnes() {
+        // Given
+        var two = after(
+                MetadataImage.EMPTY,
+                new RegisterBackupWriter("a", List.of()),
+                new RegisterBackupWriter("b", List.of()));
+
+        // When
+        var next = after(two, new RegisterBackupWriter("c", List.of("a")));
+
+        // Then
+        assertEquals(List.of("b", "c"), next.control().backupWriters());
+    }
+
+    @Test
+    void aConfigLosesItsRequesterWhenItIsSetAgainOrRemoved() {
+        // Given
+        var requested = after(
+                MetadataImage.EMPTY,
+                setBy(requester("g", "a", "User:alice")),
+                setBy(requester("g", "b", "User:alice")),
+                setBy(requester("g", "c", "User:alice")),
+                setBy(requester("h", "a", "User:alice")));
+
+        // When
+        var changed = after(requested, new AlterConsumerGroupConfigs("g", Map.of("a", "w"), List.of("b"), List.of()));
+
+        // Then
+        assertEquals(
+                List.of(requester("g", "c", "User:alice"), requester("h", "a", "User:alice")),
+                changed.control().requesters());
+        assertEquals(Map.of("a", "w", "c", "v"), changed.control().configsOf(ClusterControl.group("g")));
+    }
+
+    @Test
+    void requestersCountTowardsTheLimitOfConfigs() {
+        // When
+        var decision = MetadataMachine.decide(MetadataImage.EMPTY, setBy(requester("g", "a", "u".repeat(500_000))));
+
+        // Then
+        assertEquals(
+                Rejection.Reason.INVALID_CONFIG,
+                assertInstanceOf(Decision.Rejected.class, decision).rejection().reason());
+    }
+
+    private static ConfigRequester requester(String group, String config, String principal) {
+        return new ConfigRequester(group, config, principal, "10.0.0.1", List.of());
+    }
+
+    private static MetadataCommand setBy(ConfigRequester requester) {
+        return new AlterConsumerGroupConfigs(
+                requester.group(), Map.of(requester.config(), "v"), List.of(), List.of(requester));
     }
 
     @Test

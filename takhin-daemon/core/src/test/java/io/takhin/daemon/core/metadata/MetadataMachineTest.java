@@ -329,7 +329,8 @@ class MetadataMachineTest {
     @Test
     void aRestoredClusterRecoversBeyondTheLeaderEpochsOfTheSavedOne() {
         // Given
-        var recovered = after(after(WITH_ORDERS, MetadataIndex.restoredAfter(2_000_007)), MetadataIndex.beginEpoch(1));
+        var restored = MetadataIndex.restoredAfter(WITH_ORDERS, 2_000_007);
+        var recovered = after(restored, new MetadataCommand.BeginRecoveryEpoch(1));
 
         // When
         var added = after(recovered, new AddPartitions(ORDERS, 5)).generation(new PartitionId(ORDERS, 4));

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
@@ -94,9 +93,10 @@ final class ConsumerGroupConfigs implements ResourceConfigs {
     public CompletableFuture<ApiError> alter(Caller caller, String group, ConfigChange change, boolean validateOnly) {
         return problem(group, change)
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> backend.alterNodeConfigs(
-                                ClusterControl.group(group),
-                                requesters.recorded(caller, change),
+                .orElseGet(() -> backend.alterConsumerGroupConfigs(
+                                group,
+                                change,
+                                requesters.of(caller, group, change.set().keySet()),
                                 new ChangeOptions(validateOnly, ChangeOptions.DEFAULT.timeout()))
                         .thenApply(KafkaErrors::of));
     }
@@ -106,11 +106,6 @@ final class ConsumerGroupConfigs implements ResourceConfigs {
             return Optional.of(new ApiError(Errors.INVALID_REQUEST, "the group name is empty"));
         }
         var next = new HashMap<>(backend.metadata().control().configsOf(ClusterControl.group(group)));
-        next.keySet().removeIf(DeadLetterRequesters::isRequester);
-        if (Stream.concat(change.set().keySet().stream(), change.remove().stream())
-                .anyMatch(DeadLetterRequesters::isRequester)) {
-            return Optional.of(new ApiError(Errors.INVALID_CONFIG, "the requester of a config can't be changed"));
-        }
         next.putAll(change.set());
         change.remove().forEach(next::remove);
         // Validate the dead-letter topic here. Otherwise a mistake would show only when records are archived without

@@ -107,9 +107,9 @@ final class DeadLetterWriter implements AutoCloseable {
         var first = ranges.getFirst();
         try {
             // The configs and their requesters come from the same image.
-            var stored = backend.metadata().control().configsOf(ClusterControl.group(first.groupId()));
-            var config = new GroupConfig(stored);
-            boolean withheld = config.errorsDLQCopyRecordEnable() && isWithheld(stored, first);
+            var control = backend.metadata().control();
+            var config = new GroupConfig(control.configsOf(ClusterControl.group(first.groupId())));
+            boolean withheld = config.errorsDLQCopyRecordEnable() && isWithheld(control, first);
             var topic = topic(config.errorsDLQTopicName());
             var batch = new DeadLetterBatch(Math.min(rules.batchBytesMax(topic.configs()), BatchFormat.LARGE_BYTES));
             long end = config.errorsDLQCopyRecordEnable() && !withheld
@@ -153,9 +153,9 @@ final class DeadLetterWriter implements AutoCloseable {
         }
     }
 
-    private boolean isWithheld(Map<String, String> configs, ShareGroupDLQRecordParameter range) {
+    private boolean isWithheld(ClusterControl control, ShareGroupDLQRecordParameter range) {
         var topic = range.topicIdPartition().topic();
-        var requester = requesters.unauthorized(configs, topic);
+        var requester = requesters.unauthorized(control, range.groupId(), topic);
         if (requester.isPresent() && logged.isDue("withheld" + range.groupId())) {
             LOG.atWarn()
                     .addKeyValue("group", range.groupId())
