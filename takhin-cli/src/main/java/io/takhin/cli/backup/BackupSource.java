@@ -8,7 +8,6 @@ import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.user.SecretFile;
 import io.takhin.common.admin.topic.TopicDefinition;
-import io.takhin.common.backup.BackupFormat;
 import io.takhin.common.backup.BackupInput;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.BackupSecret;
@@ -114,8 +113,8 @@ public final class BackupSource implements AutoCloseable {
     List<String> clusters() throws IOException {
         var found = Catalog.clusters(store);
         if (found.isEmpty()) {
-            BackupFormat.refuseEarlier(store);
-            throw TakhinException.of(ErrorCode.NOT_FOUND, "there is no backup at this URL");
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "there is no backup at this URL")
+                    .withHint("check the URL; a backup in another format needs the build of takhin that wrote it");
         }
         var named = invocation.get(CLUSTER);
         if (named.isPresent() && !found.contains(named.get())) {

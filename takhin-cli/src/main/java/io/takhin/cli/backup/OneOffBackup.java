@@ -92,7 +92,6 @@ final class OneOffBackup {
         this.store = store;
         this.settings = settings;
         this.mode = mode;
-        BackupFormat.refuseEarlier(store);
         this.before = Catalog.read(store, settings.clusterId);
         refuseContinuous(before);
         if (!before.manifests().isEmpty() && mode != Mode.RESUME) {

@@ -102,18 +102,17 @@ class BackupCommandsTest {
     }
 
     @Test
-    void recognisesTheFormatWithoutMarkers() throws IOException {
+    void findsNoBackupInAnUnknownLayout() throws IOException {
         // Given
-        Files.createDirectories(directory.resolve("old/shop/metadata"));
-        Files.createDirectories(directory.resolve("old/shop/nodes"));
+        Files.createDirectories(directory.resolve("other/shop/metadata"));
         cli = new CliRun(admin);
 
         // When
-        var exit = cli.run("backup", "list", directory.resolve("old").toString());
+        var exit = cli.run("backup", "list", directory.resolve("other").toString());
 
         // Then
-        assertEquals(ExitCode.BAD_DATA, exit);
-        assertTrue(cli.err().contains("backup shop was written by an earlier build of takhin (format 1,"), cli.err());
+        assertEquals(ExitCode.NOT_FOUND, exit);
+        assertTrue(cli.err().contains("a backup in another format needs the build of takhin that wrote it"), cli.err());
     }
 
     @Test

@@ -164,20 +164,10 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
     /** Reads the marker of a writer. It needs no key. */
     public WriterMarker marker(String writer) throws IOException {
         var key = copy.control() + writer;
-        return versioned(key, plain(key), WriterMarker.class);
-    }
-
-    /** Reads the version of the format from the marker of a writer. */
-    int version(String writer) throws IOException {
-        var key = copy.control() + writer;
-        return parse(key, plain(key), Versioned.class).version;
-    }
-
-    private byte[] plain(String key) throws IOException {
         var content = get(key, Optional.empty());
-        var bytes = new byte[content.remaining()];
-        content.get(bytes);
-        return bytes;
+        var json = new byte[content.remaining()];
+        content.get(json);
+        return versioned(key, json, WriterMarker.class);
     }
 
     void put(String key, ByteBuffer content, Optional<BackupSecret> encryption) throws IOException {

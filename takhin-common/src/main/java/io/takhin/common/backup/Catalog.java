@@ -1,5 +1,6 @@
 package io.takhin.common.backup;
 
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.store.ObjectStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -13,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -48,7 +48,11 @@ public record Catalog(
                 .toList();
     }
 
-    /** Lists the backup of a cluster. It needs no key. */
+    /**
+     * Lists the backup of a cluster. It needs no key.
+     *
+     * @throws TakhinException with BAD_DATA if a marker has another {@link BackupFormat#VERSION}
+     */
     public static Catalog read(ObjectStore store, String clusterId) throws IOException {
         var copies = new LinkedHashMap<FullCopy, Set<String>>();
         var markers = new HashMap<String, WriterMarker>();
@@ -152,9 +156,7 @@ public record Catalog(
     /** Whether a writer of the continuous backup is known to have begun before a recovery epoch. */
     public boolean isBefore(String writer, int recoveryEpoch) {
         var marker = markers.get(writer);
-        return marker != null
-                && marker.continuous()
-                && Objects.requireNonNullElse(marker.recoveryEpoch(), 0) < recoveryEpoch;
+        return marker != null && marker.continuous() && marker.recoveryEpoch() < recoveryEpoch;
     }
 
     /**

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Introduces a writer: one term of one process as the author of manifests. It is stored before anything else that the
@@ -17,15 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param earlier the ids of the most recent writers that the cluster had before this one
  * @param origin where it ran, for people who have to tell timelines apart
  * @param continuous true for a node's continuous backup, false for {@code takhin backup create}
- * @param recoveryEpoch grows with each recovery of the cluster's metadata; null counts as 0
+ * @param recoveryEpoch grows with each recovery of the cluster's metadata
  */
 public record WriterMarker(
-        int version,
-        String id,
-        List<String> earlier,
-        String origin,
-        boolean continuous,
-        @Nullable Integer recoveryEpoch) {
+        int version, String id, List<String> earlier, String origin, boolean continuous, int recoveryEpoch) {
 
     /** The syntax of ids, as a regular expression. */
     public static final String ID_PATTERN = "\\d{8}-[0-9a-f]{8}";
@@ -40,7 +34,7 @@ public record WriterMarker(
 
     /** The marker of a writer that knows of no recovery. */
     public WriterMarker(int version, String id, List<String> earlier, String origin, boolean continuous) {
-        this(version, id, earlier, origin, continuous, null);
+        this(version, id, earlier, origin, continuous, 0);
     }
 
     /** Whether a name is the id of a writer. */

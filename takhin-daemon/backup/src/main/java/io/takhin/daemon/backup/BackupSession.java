@@ -114,7 +114,6 @@ final class BackupSession {
     BackupSession(Cluster cluster, Settings settings) throws IOException {
         this.cluster = cluster;
         this.settings = settings;
-        BackupFormat.refuseEarlier(settings.store);
         var catalog = Catalog.read(settings.store, cluster.clusterId());
         var known = new TreeSet<>(cluster.writers());
         this.id = WriterMarker.idAfter(

@@ -66,10 +66,10 @@ class BackupSessionTest {
     }
 
     @Test
-    void writesNothingToAStoreWithABackupOfAnEarlierBuild() throws IOException {
+    void writesNothingToAStoreWhereAnEarlierBuildHasBackedUpTheCluster() throws IOException {
         // Given
         var old = new MemoryStore();
-        var marker = markOtherCluster(old, BackupFormat.VERSION - 1);
+        var marker = putMarker(old, SimulatedCluster.ID, BackupFormat.VERSION - 1);
 
         // When
         var refused = assertThrows(TakhinException.class, () -> cluster.session(old, Optional.empty(), gaps));
@@ -81,10 +81,11 @@ class BackupSessionTest {
         assertEquals(Set.of(marker), keys);
     }
 
-    @Test
-    void sharesAStoreWithAClusterOfANewerBuild() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {BackupFormat.VERSION - 1, BackupFormat.VERSION + 1})
+    void sharesAStoreWithAClusterOfAnotherBuild(int version) throws IOException {
         // Given
-        markOtherCluster(memory, BackupFormat.VERSION + 1);
+        putMarker(memory, "other", version);
 
         // When
         restart();
@@ -94,8 +95,8 @@ class BackupSessionTest {
     }
 
     /** Returns the key of the marker. */
-    private static String markOtherCluster(MemoryStore target, int version) throws IOException {
-        var copy = new FullCopy("other", "00000001-0000000a", FullCopy.PLAIN);
+    private static String putMarker(MemoryStore target, String clusterId, int version) throws IOException {
+        var copy = new FullCopy(clusterId, "00000001-0000000a", FullCopy.PLAIN);
         new BackupStore(target, copy, Optional.empty())
                 .putMarker(new WriterMarker(version, copy.id(), List.of(), "", true));
         return copy.control() + copy.id();
