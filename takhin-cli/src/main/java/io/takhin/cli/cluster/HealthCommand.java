@@ -38,10 +38,6 @@ public record HealthCommand(Clients clients) implements Command {
             "acknowledge the log entries that the answering node has skipped, and its repaired replicas; after"
                     + " a recovery, ask whether to resume deleting records");
 
-    private static final Option<Boolean> ACCEPT_DEFAULTS = Option.flag(
-            "--accept-defaults",
-            "let the topic defaults of the members delete records, although nodes that have left had others");
-
     private static final Option<Boolean> DELETE_UNREADABLE = Option.flag(
             "--delete-unreadable",
             "the same, and delete the records of consumer groups and transactions that the node can't read; their"
@@ -67,7 +63,7 @@ public record HealthCommand(Clients clients) implements Command {
                         + " client at its advertised addresses; probe-failed names what a client can't do.")
                 .details("Warnings, such as a replica that was repaired, change the exit code only with --strict."
                         + " docs/problems.md lists all codes.")
-                .options(MIN_TOLERANCE, STRICT, ACKNOWLEDGE, DELETE_UNREADABLE, ACCEPT_DEFAULTS)
+                .options(MIN_TOLERANCE, STRICT, ACKNOWLEDGE, DELETE_UNREADABLE)
                 .exits(ExitCode.REFUSED, ExitCode.CONDITION_FALSE)
                 .example("takhin health --min-tolerance 1", "before a rolling restart: can one node be down?")
                 .example("takhin health --strict -o json | jq -r '.reasons[].code'", "what is wrong, for scripts")
@@ -77,7 +73,6 @@ public record HealthCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
-        boolean accept = invocation.get(ACCEPT_DEFAULTS) && confirmDefaults(invocation);
         boolean delete = invocation.get(DELETE_UNREADABLE);
         boolean acknowledge = delete || invocation.get(ACKNOWLEDGE);
         boolean changed = false;
@@ -88,43 +83,21 @@ public record HealthCommand(Clients clients) implements Command {
                     .anyMatch(reason -> reason.is(Problem.DELETION_PAUSED) || reason.is(Problem.COPIES_KEPT))) {
                 invocation.confirm("Resume deleting, also the topics and replicas that the recovery has discarded?");
             }
-            changed = acknowledge(invocation, new HealthAcknowledge.Request(delete ? true : null, null));
-        }
-        if (accept) {
-            changed |= acknowledge(invocation, new HealthAcknowledge.Request(null, true));
+            var request = new HealthAcknowledge.Request(delete ? true : null);
+            var reply = clients.call(invocation, AdminMethods.HEALTH_ACKNOWLEDGE, request);
+            changed = reply.entries() > 0;
         }
         var health = checked(
                 clients.call(invocation, AdminMethods.HEALTH, new Health.Request()), invocation.get(MIN_TOLERANCE));
         if (invocation.get(STRICT)) {
             health = health.with(health.problems(), null);
         }
-        invocation.print(VIEW, acknowledge || invocation.get(ACCEPT_DEFAULTS) ? health.acknowledged(changed) : health);
+        invocation.print(VIEW, acknowledge ? health.acknowledged(changed) : health);
         if (!health.healthy()) {
             var codes = health.reasons().stream().map(Reason::code).distinct().collect(Collectors.joining(", "));
             throw TakhinException.of(
                     ErrorCode.CONDITION_FALSE, "the cluster is unhealthy" + (codes.isEmpty() ? "" : ": " + codes));
         }
-    }
-
-    /** Returns whether the request has changed anything. */
-    private boolean acknowledge(Invocation invocation, HealthAcknowledge.Request request) {
-        return clients.call(invocation, AdminMethods.HEALTH_ACKNOWLEDGE, request)
-                        .entries()
-                > 0;
-    }
-
-    /** Shows the topic defaults that differ, and asks for confirmation; false if none differ. */
-    private boolean confirmDefaults(Invocation invocation) throws IOException, InterruptedException {
-        var differences = clients.call(invocation, AdminMethods.HEALTH, new Health.Request()).problems().stream()
-                .filter(reason -> reason.is(Problem.DEFAULTS_MISMATCH))
-                .toList();
-        if (differences.isEmpty()) {
-            invocation.note("no topic defaults differ, so nothing is changed");
-            return false;
-        }
-        differences.forEach(reason -> invocation.note("until now, " + reason.message()));
-        invocation.confirm("Ignore the topic defaults of nodes that have left? That can delete records.");
-        return true;
     }
 
     /** Returns the health with an additional error if the cluster tolerates fewer voter failures than required. */

@@ -52,6 +52,7 @@ final class CommandList {
             new Entry("topic add-partitions", Section.TOPICS),
             new Entry("topic trim", Section.TOPICS),
             new Entry("topic delete", Section.TOPICS),
+            new Entry("topic set-defaults", Section.TOPICS),
             new Entry("apply", Section.TOPICS),
             new Entry("export", Section.TOPICS),
             new Entry("group list", Section.GROUPS),

@@ -94,6 +94,7 @@ import io.takhin.cli.topic.TopicCreateCommand;
 import io.takhin.cli.topic.TopicDeleteCommand;
 import io.takhin.cli.topic.TopicDescribeCommand;
 import io.takhin.cli.topic.TopicListCommand;
+import io.takhin.cli.topic.TopicSetDefaultsCommand;
 import io.takhin.cli.topic.TopicTrimCommand;
 import io.takhin.common.security.Acl;
 import java.util.function.Supplier;
@@ -133,6 +134,7 @@ public final class Commands {
             case "topic add-partitions" -> new TopicAddPartitionsCommand(clients);
             case "topic trim" -> new TopicTrimCommand(clients);
             case "topic delete" -> new TopicDeleteCommand(clients);
+            case "topic set-defaults" -> new TopicSetDefaultsCommand(clients);
             case "apply" -> new ApplyCommand(clients);
             case "export" -> new ExportCommand(clients);
             case "group list" -> new ConsumerGroupListCommand(clients);

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** {@code backup restore}: fills a directory in this process, without a daemon. */
 public final class BackupRestoreCommand implements Command {
@@ -140,13 +139,8 @@ public final class BackupRestoreCommand implements Command {
         }
     }
 
-    /** The restored node applies retention like any other, with the defaults of its own configuration. */
+    /** The restored node applies retention like any other. */
     private static void warnOfRetention(BackupSource source, BackupInput input, long nowMs) {
-        var defaults = new TreeMap<>(input.point().metadata().topicDefaults());
-        if (!defaults.isEmpty()) {
-            source.warn("the original had defaults for topics in its configuration file: " + defaults
-                    + "; give the new node the same topics.configs before you start it");
-        }
         var expired = DirectoryRestore.expiredTopics(input, nowMs + RETENTION_WARNING_MARGIN.toMillis());
         if (!expired.isEmpty()) {
             source.warn("all records of " + Text.count(expired.size(), "topic")

@@ -34,6 +34,7 @@ public record ApplyCommand(Clients clients) implements Command {
                 .details("Creates missing topics, users, ACLs and quotas, adds partitions, and sets configs, passwords"
                         + " and permissions. Applying a file again changes nothing. \"takhin export\" writes such"
                         + " a file, and the output of \"takhin topic list -o yaml\" is one as well:")
+                .details("defaults: {retention.ms: 259200000}")
                 .details("topics: [{name: orders, partitions: 12, configs: {retention.ms: 86400000}}]")
                 .details("users: [{name: shop, passwordFile: shop.password}]")
                 .details("acls: [{principal: \"User:shop\", operation: write, name: orders}]")
@@ -43,7 +44,7 @@ public record ApplyCommand(Clients clients) implements Command {
                 .details("The cluster checks all changes before the first one is made. What can't be changed, such as"
                         + " fewer partitions, is a conflict: exit 4, nothing is changed. Whatever is not in the file is"
                         + " listed but kept, unless --prune is given, which asks for confirmation. A file without"
-                        + " topics, users, acls or quotas does not change any of them.")
+                        + " defaults, topics, users, acls or quotas does not change any of them.")
                 .options(FILE, PRUNE, DRY_RUN)
                 .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                 .example("takhin export > cluster.yaml", "save the current state")
@@ -78,8 +79,13 @@ public record ApplyCommand(Clients clients) implements Command {
         }
         var plan = new Plan(invocation.get(PRUNE));
         var timeout = invocation.globals().timeoutOrDefault();
+        var topics = new TopicPlanner(client, timeout, plan, invocation::warn);
         if (wanted.topics() != null) {
-            new TopicPlanner(client, timeout, plan, invocation::warn).plan(wanted.topics());
+            topics.plan(wanted.topics());
+        }
+        // Topics get their own configs first, so that a shorter default retention never applies to them.
+        if (wanted.defaults() != null) {
+            topics.planDefaults(wanted.defaults());
         }
         if (wanted.users() != null) {
             var directory = StateFile.directory(invocation.get(FILE));

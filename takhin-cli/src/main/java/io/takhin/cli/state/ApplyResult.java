@@ -35,6 +35,8 @@ public record ApplyResult(
 
     /** The kind of resource. */
     public enum Kind {
+        /** The defaults of topic configs. */
+        DEFAULTS,
         /** A topic. */
         TOPIC,
         /** A user. */
@@ -50,7 +52,7 @@ public record ApplyResult(
             @Doc("Its kind.") Action action,
             @Doc("The kind of resource.") Kind kind,
 
-            @Doc("The name of the topic or user, the ACL as text, or whom the quota is for.")
+            @Doc("The name of the topic or user, the ACL as text, whom the quota is for, or topics for defaults.")
             String name,
 
             @Doc("Description of the change; may be empty.") String detail)
@@ -58,8 +60,13 @@ public record ApplyResult(
 
         /** The changed resource, with details. */
         String text() {
-            return (kind == Kind.ACL ? "ACL" : Values.name(kind)) + " " + name
-                    + (detail.isEmpty() ? "" : " (" + detail + ")");
+            var noun =
+                    switch (kind) {
+                        case DEFAULTS -> "the defaults of";
+                        case ACL -> "ACL";
+                        case TOPIC, USER, QUOTA -> Values.name(kind);
+                    };
+            return noun + " " + name + (detail.isEmpty() ? "" : " (" + detail + ")");
         }
 
         private String line(boolean dryRun) {

@@ -22,6 +22,9 @@ public record ClusterState(
         @Doc("The version of this form; can be omitted.") @Nullable
         Integer schemaVersion,
 
+        @Doc("The defaults of topic configs; if omitted, apply does not touch them.") @Nullable
+        Map<String, String> defaults,
+
         @Doc("The topics; if omitted, apply does not touch them.") @Nullable
         List<Topic> topics,
 

@@ -17,6 +17,7 @@ import io.takhin.common.admin.security.AclList;
 import io.takhin.common.admin.security.QuotaList;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserList;
+import io.takhin.common.admin.topic.TopicDefaults;
 import io.takhin.common.admin.topic.TopicList;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** {@code export}. */
@@ -37,6 +39,8 @@ public record ExportCommand(Clients clients) implements Command {
 
     /** The parts of the state. */
     enum Part {
+        /** The defaults of topic configs. */
+        DEFAULTS,
         /** Topics with their configs. */
         TOPICS,
         /** Users without passwords. */
@@ -50,7 +54,7 @@ public record ExportCommand(Clients clients) implements Command {
     private static final Option<List<Part>> ONLY = Option.value(
                     "--only",
                     "PART,...",
-                    "print only these parts: topics, users, acls, quotas",
+                    "print only these parts: defaults, topics, users, acls, quotas",
                     ExportCommand::parts,
                     List.of(Part.values()))
             .completing(new Completes.Several(new Completes.Words(Values.names(Part.class))));
@@ -60,12 +64,11 @@ public record ExportCommand(Clients clients) implements Command {
     @Override
     public Description description() {
         return Description.of("export", "print the state of the cluster for apply")
-                .details("Prints all topics with partitions, replication factor and configs, all users, ACLs and quotas"
-                        + " as YAML, or as JSON with -o json. Passwords are not included: to create the users in"
-                        + " another cluster, add passwordFile or passwordVariable, see takhin apply. Not included"
-                        + " either are records, and the configs that Kafka's tools set for brokers, consumer"
-                        + " groups and share groups;"
-                        + " \"takhin backup create\" saves both.")
+                .details("Prints the topic defaults, all topics with partitions, replication factor and configs, all"
+                        + " users, ACLs and quotas as YAML, or as JSON with -o json. Passwords are not included: to"
+                        + " create the users in another cluster, add passwordFile or passwordVariable, see takhin"
+                        + " apply. Not included either are records, and the other configs that Kafka's tools set for"
+                        + " brokers, consumer groups and share groups; \"takhin backup create\" saves both.")
                 .options(ONLY)
                 .example("takhin export > cluster.yaml", "edit the file, then run takhin apply -f cluster.yaml")
                 .output(ClusterState.class)
@@ -79,6 +82,7 @@ public record ExportCommand(Clients clients) implements Command {
             var parts = invocation.get(ONLY);
             var state = new ClusterState(
                     null,
+                    parts.contains(Part.DEFAULTS) ? defaults(client, timeout) : null,
                     parts.contains(Part.TOPICS) ? topics(client, timeout) : null,
                     parts.contains(Part.USERS) ? users(client, timeout) : null,
                     parts.contains(Part.ACLS) ? acls(client, timeout) : null,
@@ -110,6 +114,11 @@ public record ExportCommand(Clients clients) implements Command {
             state.users().forEach(user -> names.add(user.name()));
         }
         return names;
+    }
+
+    private static Map<String, String> defaults(AdminClient client, Duration timeout) {
+        return new TreeMap<>(client.call(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Request(), timeout)
+                .configs());
     }
 
     private static List<ClusterState.User> users(AdminClient client, Duration timeout) {

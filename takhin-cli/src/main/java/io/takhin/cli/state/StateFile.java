@@ -18,12 +18,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 
 /** Reads the desired state of a cluster from YAML or JSON. */
 final class StateFile {
 
     private static final int BYTES_MAX = 16 << 20;
-    private static final String CONFIGS = "configs";
+    private static final Set<String> CONFIGS = Set.of("configs", "defaults");
     private static final String STANDARD_IN = "-";
 
     private StateFile() {}
@@ -90,7 +91,7 @@ final class StateFile {
                     var name = parser.currentName();
                     generator.writeFieldName(name);
                     parser.nextToken();
-                    copy(parser, generator, asText || name.equals(CONFIGS));
+                    copy(parser, generator, asText || CONFIGS.contains(name));
                 }
                 generator.writeEndObject();
             }

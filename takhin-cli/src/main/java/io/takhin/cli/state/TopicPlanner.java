@@ -11,9 +11,11 @@ import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.topic.TopicAddPartitions;
 import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.common.admin.topic.TopicDefaults;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.admin.topic.TopicDelete;
 import io.takhin.common.admin.topic.TopicList;
+import io.takhin.common.admin.topic.TopicSetDefaults;
 import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -31,7 +33,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Plans changes of topics. The steps pass the warnings of the cluster to {@code warn}. */
+/** Plans changes of topics and of their defaults. The steps pass the warnings of the cluster to {@code warn}. */
 record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<String> warn) {
 
     /** Adds to the plan the steps that lead to these topics. */
@@ -139,7 +141,33 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
         }
     }
 
+    /** Adds to the plan the step that leads to these topic defaults. */
+    void planDefaults(Map<String, String> wanted) {
+        var known = client.call(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Request(), timeout)
+                .configs();
+        compare(wanted, known, "the defaults")
+                .ifPresent(edit -> plan.add(
+                        new Change(Action.ALTER, Kind.DEFAULTS, "topics", edit.detail()),
+                        dryRun -> client.call(
+                                AdminMethods.TOPIC_SET_DEFAULTS,
+                                new TopicSetDefaults.Request(edit.set(), edit.remove(), dryRun),
+                                timeout)));
+    }
+
     private void changeConfigs(String topic, Map<String, String> wanted, Map<String, String> known) {
+        compare(wanted, known, "topic " + topic)
+                .ifPresent(edit -> add(Action.ALTER, topic, edit.detail(), dryRun -> {
+                    var request = new TopicAlter.Request(topic, edit.set(), edit.remove(), dryRun);
+                    var reply = client.call(AdminMethods.TOPIC_ALTER, request, timeout);
+                    Optional.ofNullable(reply.warning()).ifPresent(warn);
+                }));
+    }
+
+    /** The configs to set and to remove, and their description for the user. */
+    private record ConfigEdit(Map<String, String> set, List<String> remove, String detail) {}
+
+    /** The edit that leads to the wanted configs; empty if none is needed. Notes the unlisted configs that stay. */
+    private Optional<ConfigEdit> compare(Map<String, String> wanted, Map<String, String> known, String owner) {
         var set = new TreeMap<>(wanted);
         set.entrySet().removeIf(config -> config.getValue().equals(known.get(config.getKey())));
         var extra = known.keySet().stream()
@@ -147,20 +175,15 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
                 .sorted()
                 .toList();
         if (!plan.prune()) {
-            extra.forEach(name -> plan.unlisted("config " + name + " of topic " + topic));
+            extra.forEach(name -> plan.unlisted("config " + name + " of " + owner));
         }
         var remove = plan.prune() ? extra : List.<String>of();
-        if (!set.isEmpty() || !remove.isEmpty()) {
-            var details = new ArrayList<String>();
-            set.forEach(
-                    (name, value) -> details.add(name + ": " + known.getOrDefault(name, "default") + " -> " + value));
-            remove.forEach(name -> details.add(name + ": " + known.get(name) + " -> default"));
-            add(Action.ALTER, topic, String.join(", ", details), dryRun -> {
-                var reply = client.call(
-                        AdminMethods.TOPIC_ALTER, new TopicAlter.Request(topic, set, remove, dryRun), timeout);
-                Optional.ofNullable(reply.warning()).ifPresent(warn);
-            });
-        }
+        var details = new ArrayList<String>();
+        set.forEach((name, value) -> details.add(name + ": " + known.getOrDefault(name, "default") + " -> " + value));
+        remove.forEach(name -> details.add(name + ": " + known.get(name) + " -> default"));
+        return details.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new ConfigEdit(set, remove, String.join(", ", details)));
     }
 
     private void unlisted(TopicSummary topic) {

@@ -48,7 +48,7 @@ public record TopicAlterCommand(Clients clients) implements Command {
 
     private static final String DEFAULT = "(default)";
 
-    private static final Table<Difference> TABLE = new Table<Difference>()
+    static final Table<Difference> TABLE = new Table<Difference>()
             .left("CONFIG", Difference::name)
             .left("BEFORE", difference -> Objects.requireNonNullElse(difference.before(), DEFAULT))
             .left("AFTER", difference -> Objects.requireNonNullElse(difference.after(), DEFAULT));
@@ -73,14 +73,11 @@ public record TopicAlterCommand(Clients clients) implements Command {
 
     @Override
     public void run(Invocation invocation) throws IOException {
-        var set = new LinkedHashMap<String, String>();
         var remove = invocation.get(REMOVE);
-        for (var pair : Stream.concat(invocation.get(SET).stream(), invocation.get(SET_ALIAS).stream())
-                .toList()) {
-            if (set.put(pair.getKey(), pair.getValue()) != null || remove.contains(pair.getKey())) {
-                throw TakhinException.of(ErrorCode.USAGE, "config " + pair.getKey() + " is given more than once");
-            }
-        }
+        var set = settings(
+                Stream.concat(invocation.get(SET).stream(), invocation.get(SET_ALIAS).stream())
+                        .toList(),
+                remove);
         var replicas = invocation.get(REPLICATION) == 0 ? null : invocation.get(REPLICATION);
         if (set.isEmpty() && remove.isEmpty() && replicas == null) {
             throw TakhinException.of(
@@ -97,6 +94,17 @@ public record TopicAlterCommand(Clients clients) implements Command {
             throw TopicConfigs.suggesting(
                     e, Stream.concat(set.keySet().stream(), remove.stream()).toList());
         }
+    }
+
+    /** The configs to set, by name; throws USAGE if a config is set twice, or is also removed. */
+    static Map<String, String> settings(List<Map.Entry<String, String>> pairs, List<String> remove) {
+        var set = new LinkedHashMap<String, String>();
+        for (var pair : pairs) {
+            if (set.put(pair.getKey(), pair.getValue()) != null || remove.contains(pair.getKey())) {
+                throw TakhinException.of(ErrorCode.USAGE, "config " + pair.getKey() + " is given more than once");
+            }
+        }
+        return set;
     }
 
     private static List<Block> layout(TopicAlter.Reply reply, boolean wide) {

@@ -169,7 +169,6 @@ final class WrittenBackup implements ClusterSource {
         var metadata = new BackupMetadata(
                 topics,
                 clusterConfigs,
-                Map.of(),
                 Authorization.OFF,
                 false,
                 List.of(),

@@ -35,6 +35,7 @@ class RepeatedCommandsIT {
                     "topic create a b -p 1 --if-not-exists",
                     "topic alter a --set retention.ms=1000000",
                     "topic add-partitions a --total 2",
+                    "topic set-defaults -c retention.ms=86400000",
                     "topic trim full --to end",
                     "group seek g --topic a --to start",
                     "group delete g --if-exists",

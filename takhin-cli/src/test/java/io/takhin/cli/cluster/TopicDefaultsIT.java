@@ -1,7 +1,6 @@
 package io.takhin.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
@@ -33,10 +32,10 @@ class TopicDefaultsIT {
     }
 
     @Test
-    void aDefaultRetentionAppliesOnlyOnceNoNodeDisputesIt(@TempDir Path directory)
+    void theDefaultsOfTheFoundingApplyUntilACommandChangesThem(@TempDir Path directory)
             throws IOException, InterruptedException {
         // Given
-        daemons.environment(Map.of("TAKHIN_RAFT_DATA_GROUPS", "1"));
+        daemons.environment(Map.of("TAKHIN_RAFT_DATA_GROUPS", "1", "TAKHIN_TOPICS_CONFIGS", "retention.ms=123456789"));
         daemons.startVoters(directory, 1);
         run("topic create orders");
         run("topic create own -c retention.ms=1");
@@ -53,29 +52,16 @@ class TopicDefaultsIT {
         // Then
         awaitEmpty("own");
         assertEquals("a\n", run("consume orders --to end"));
+        assertTrue(run("export --only defaults").contains("123456789"));
         var health = daemons.cli(node);
-        assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "--strict"));
-        assertTrue(health.out().contains("retention.ms is 604800000 on node 1, 1 on node 2"), health::out);
+        assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "--strict", "-o", "json"));
+        assertTrue(health.out().contains("takhin topic set-defaults -c retention.ms=1"), health::out);
 
         // When
-        run("remove-server 1 --yes");
-        daemons.kill(2);
-        daemons.startRestored(2, directory.resolve("node-2"));
-        daemons.cli(node).run("health", "--acknowledge", "--yes");
-        run("produce own");
+        run("topic set-defaults -c retention.ms=1");
 
         // Then
-        awaitEmpty("own");
-        assertEquals(ExitCode.REFUSED, daemons.cli(node).run("health", "--accept-defaults"));
-        assertEquals("a\n", run("consume orders --to end"));
-        var accepted = daemons.cli(node);
-        accepted.run("health", "--accept-defaults", "--yes");
-        assertTrue(accepted.err().contains("604800000 on a node that has left"), accepted::err);
-        assertFalse(accepted.out().contains("defaults-mismatch"), accepted::out);
         awaitEmpty("orders");
-        var repeated = daemons.cli(node);
-        repeated.run("health", "--accept-defaults");
-        assertTrue(repeated.err().contains("nothing is changed"), repeated::err);
     }
 
     private void awaitEmpty(String topic) throws InterruptedException {

@@ -73,7 +73,7 @@ class TabKeyIT {
                 "topic delete --if-e|xists",
                 "topic list -o ya|ml",
                 "topic create t --config=cleanup.policy=d|elete",
-                "export --only topics,acls,users,|quotas"));
+                "export --only defaults,topics,acls,users,|quotas"));
         for (var kind : NameKind.values()) {
             lines.addAll(lines(kind));
         }

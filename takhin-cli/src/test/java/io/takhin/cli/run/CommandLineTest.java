@@ -63,7 +63,8 @@ class CommandLineTest {
                         + " --help",
                 "topic list --boot=a:1|unknown option --boot; did you mean --bootstrap? see: takhin topic list --help",
                 "topic list orders|unexpected argument \"orders\"; see: takhin topic list --help",
-                "topic|\"takhin topic\" needs a command: create, list, describe, alter, add-partitions, trim, delete;"
+                "topic|\"takhin topic\" needs a command: create, list, describe, alter, add-partitions, trim, delete,"
+                        + " set-defaults;"
                         + " see: takhin topic --help",
                 "topic create|TOPIC is missing; see: takhin topic create --help",
                 "topic alter a b|unexpected argument \"b\"; see: takhin topic alter --help",

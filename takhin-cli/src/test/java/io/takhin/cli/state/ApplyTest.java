@@ -20,9 +20,11 @@ import io.takhin.common.admin.security.UserList;
 import io.takhin.common.admin.security.UserPut;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.admin.topic.TopicAlter;
+import io.takhin.common.admin.topic.TopicDefaults;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.admin.topic.TopicDefinitions;
 import io.takhin.common.admin.topic.TopicList;
+import io.takhin.common.admin.topic.TopicSetDefaults;
 import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.common.security.Acl;
 import java.io.IOException;
@@ -80,6 +82,29 @@ class ApplyTest {
         // Then
         assertEquals(exit, code.code(), cli.err());
         assertTrue(cli.err().contains(problem), cli.err());
+    }
+
+    @Test
+    void exportsAndAppliesTopicDefaults() {
+        // Given
+        var client = cluster()
+                .answer(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Reply(Map.of("segment.ms", "60000")))
+                .answer(AdminMethods.TOPIC_SET_DEFAULTS, new TopicSetDefaults.Reply(Change.CHANGED, false, List.of()));
+        var exported = new CliRun(client);
+        assertEquals(ExitCode.OK, exported.run("export", "--only", "defaults"), exported.err());
+        var same = new CliRun(client).in(exported.out());
+        var other = new CliRun(client).in("defaults: {retention.ms: -1}");
+
+        // When
+        var sameCode = same.run("apply", "-f", "-", "--prune");
+        var otherCode = other.run("apply", "-f", "-", "--prune");
+
+        // Then
+        assertEquals(List.of(ExitCode.OK, ExitCode.OK), List.of(sameCode, otherCode), same.err() + other.err());
+        assertEquals("unchanged: the cluster already has this state\n", same.out());
+        assertEquals(
+                new TopicSetDefaults.Request(Map.of("retention.ms", "-1"), List.of("segment.ms"), false),
+                client.requests().getLast());
     }
 
     @Test

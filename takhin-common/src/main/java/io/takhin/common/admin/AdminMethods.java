@@ -41,12 +41,14 @@ import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.topic.TopicAddPartitions;
 import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.common.admin.topic.TopicDefaults;
 import io.takhin.common.admin.topic.TopicDefinitions;
 import io.takhin.common.admin.topic.TopicDelete;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicDescription;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicRestore;
+import io.takhin.common.admin.topic.TopicSetDefaults;
 import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.admin.transaction.TransactionList;
 import io.takhin.common.backup.write.Cut;
@@ -106,6 +108,21 @@ public final class AdminMethods {
             TopicAlter.Reply.class,
             CHANGE,
             "Sets and removes configs of a topic.");
+
+    public static final AdminMethod<TopicDefaults.Request, TopicDefaults.Reply> TOPIC_DEFAULTS = new AdminMethod<>(
+            "topic.defaults",
+            TopicDefaults.Request.class,
+            TopicDefaults.Reply.class,
+            READ,
+            "Returns the cluster's defaults of topic configs.");
+
+    public static final AdminMethod<TopicSetDefaults.Request, TopicSetDefaults.Reply> TOPIC_SET_DEFAULTS =
+            new AdminMethod<>(
+                    "topic.set-defaults",
+                    TopicSetDefaults.Request.class,
+                    TopicSetDefaults.Reply.class,
+                    CHANGE,
+                    "Sets and removes defaults of topic configs, also for existing topics.");
 
     public static final AdminMethod<TopicAddPartitions.Request, TopicAddPartitions.Reply> TOPIC_ADD_PARTITIONS =
             new AdminMethod<>(
@@ -390,6 +407,8 @@ public final class AdminMethods {
                 TOPIC_ADD_PARTITIONS,
                 TOPIC_TRIM,
                 TOPIC_DELETE,
+                TOPIC_DEFAULTS,
+                TOPIC_SET_DEFAULTS,
                 RECORD_READ,
                 RECORD_WRITE,
                 GROUP_LIST,

@@ -19,11 +19,8 @@ import org.jspecify.annotations.Nullable;
 public record BackupMetadata(
         @Doc("The topics, by name.") List<TopicDefinition> topics,
 
-        @Doc("Configs of nodes and consumer groups that were set at run time.")
+        @Doc("Configs of nodes and consumer groups that were set at run time, and the topic defaults.")
         List<NodeConfig> configs,
-
-        @Doc("The defaults of topic configs that the node's configuration file changed.")
-        Map<String, String> topicDefaults,
 
         @Doc("Whether permissions are ignored, logged or enforced.")
         Authorization authorization,
@@ -49,7 +46,6 @@ public record BackupMetadata(
     public BackupMetadata {
         topics = List.copyOf(topics);
         configs = List.copyOf(configs);
-        topicDefaults = Map.copyOf(topicDefaults);
         users = List.copyOf(users);
         superusers = List.copyOf(superusers);
         acls = List.copyOf(acls);

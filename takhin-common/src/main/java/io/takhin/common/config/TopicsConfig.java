@@ -16,8 +16,8 @@ public record TopicsConfig(
         boolean autoCreate,
 
         @Setting("")
-        @Doc("Default topic configs, named as in Kafka, such as retention.ms. They also apply to existing topics."
-                + " Give all nodes the same ones.")
+        @Doc("Default topic configs of a new cluster, named as in Kafka, such as retention.ms. After the founding, use"
+                + " takhin topic set-defaults; the health warns if a value here differs from the cluster's.")
         Map<String, String> configs) {
 
     /** Copies the map. */

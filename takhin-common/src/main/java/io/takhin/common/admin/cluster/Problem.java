@@ -63,9 +63,8 @@ public enum Problem {
     DEFAULTS_MISMATCH(
             Subject.NODE,
             Effect.WARNING,
-            "Nodes have different defaults for retention or compaction, which pause for the topics that use them.",
-            "Give all nodes the same topics.configs. To ignore nodes that have left, run takhin health"
-                    + " --accept-defaults."),
+            "The topics.configs of a node differ from the topic defaults of the cluster, and have no effect.",
+            "Correct the configuration of the node, or change the defaults with takhin topic set-defaults."),
     RESOURCES_LOW(
             Subject.NODE,
             Effect.WARNING,

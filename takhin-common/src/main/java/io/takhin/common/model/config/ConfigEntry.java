@@ -13,10 +13,8 @@ public record ConfigEntry(
     public enum Source {
         /** On the topic. */
         TOPIC,
-        /** For the whole cluster, at run time. */
+        /** For the whole cluster. */
         CLUSTER,
-        /** In the daemon's configuration. */
-        NODE,
         /** The default. */
         DEFAULT
     }

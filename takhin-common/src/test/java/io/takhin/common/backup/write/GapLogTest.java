@@ -54,7 +54,6 @@ class GapLogTest {
         return new BackupMetadata(
                 List.of(topic),
                 List.of(),
-                Map.of(),
                 Authorization.ENFORCE,
                 false,
                 List.of(),

@@ -40,10 +40,7 @@ record NodeReportHandler(NodeReports reports, ClusterReports cluster, IntSupplie
     }
 
     HealthAcknowledge.Reply acknowledge(HealthAcknowledge.Request request) {
-        return new HealthAcknowledge.Reply(
-                Boolean.TRUE.equals(request.acceptDefaults())
-                        ? reports.acceptDefaults()
-                        : reports.acknowledge(Boolean.TRUE.equals(request.deleteUnreadable())));
+        return new HealthAcknowledge.Reply(reports.acknowledge(Boolean.TRUE.equals(request.deleteUnreadable())));
     }
 
     DebugDump dump() {

@@ -34,6 +34,7 @@ import io.takhin.daemon.admin.security.UserHandlers;
 import io.takhin.daemon.admin.stream.RecordReadHandler;
 import io.takhin.daemon.admin.unary.RecordWriteHandler;
 import io.takhin.daemon.admin.unary.TopicChangeHandlers;
+import io.takhin.daemon.admin.unary.TopicDefaultsHandlers;
 import io.takhin.daemon.admin.unary.TopicHandlers;
 import io.takhin.daemon.admin.unary.TopicRestoreHandlers;
 import io.takhin.daemon.port.Backend;
@@ -118,6 +119,14 @@ final class Routes {
                 AdminMethods.TOPIC_DELETE,
                 (permits, request) -> permits.requireTopics(DELETE, request.names()),
                 whenOpen(backend -> new TopicChangeHandlers(backend, rules, quotas)::delete));
+        add(
+                AdminMethods.TOPIC_DEFAULTS,
+                cluster(DESCRIBE_CONFIGS),
+                whenReady(backend -> new TopicDefaultsHandlers(backend, rules)::list));
+        add(
+                AdminMethods.TOPIC_SET_DEFAULTS,
+                cluster(ALTER_CONFIGS),
+                whenOpen(backend -> new TopicDefaultsHandlers(backend, rules)::set));
         var records = new RecordReadHandler(options, ports, quotas);
         add(
                 AdminMethods.RECORD_READ,

@@ -16,9 +16,11 @@ import io.takhin.common.admin.topic.Change;
 import io.takhin.common.admin.topic.TopicAddPartitions;
 import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.common.admin.topic.TopicDefaults;
 import io.takhin.common.admin.topic.TopicDelete;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicList;
+import io.takhin.common.admin.topic.TopicSetDefaults;
 import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.error.Applied;
@@ -84,6 +86,33 @@ class AdminMethodsIT {
         assertEquals("1", described.partitions().getFirst().leader());
         assertEquals(Change.DELETED, deleted.topics().getFirst().change());
         assertEquals(ErrorCode.NOT_FOUND, deleted.topics().getLast().error().code());
+    }
+
+    @Test
+    void setsListsAndRemovesTopicDefaults() {
+        // Given
+        var retention = Map.of("retention.ms", "1000");
+
+        // When
+        var set = setDefaults(retention, List.of());
+        var repeated = setDefaults(retention, List.of());
+        var unknown = error(() -> setDefaults(Map.of("retention.days", "1"), List.of()));
+        var listed = admin.client.call(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Request(), TIMEOUT);
+        var removed = setDefaults(Map.of(), List.of("retention.ms"));
+        var left = admin.client.call(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Request(), TIMEOUT);
+
+        // Then
+        assertEquals(List.of(new TopicAlter.Difference("retention.ms", null, "1000")), set.configs());
+        assertEquals(Change.UNCHANGED, repeated.change());
+        assertEquals(ErrorCode.USAGE, unknown.code());
+        assertEquals(retention, listed.configs());
+        assertEquals(Change.CHANGED, removed.change());
+        assertEquals(Map.of(), left.configs());
+    }
+
+    private TopicSetDefaults.Reply setDefaults(Map<String, String> set, List<String> remove) {
+        return admin.client.call(
+                AdminMethods.TOPIC_SET_DEFAULTS, new TopicSetDefaults.Request(set, remove, false), TIMEOUT);
     }
 
     @Test

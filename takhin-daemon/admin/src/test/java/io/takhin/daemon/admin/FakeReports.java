@@ -14,11 +14,6 @@ import java.util.List;
 final class FakeReports implements NodeReports {
 
     @Override
-    public int acceptDefaults() {
-        return 0;
-    }
-
-    @Override
     public int acknowledge(boolean deleteUnreadable) {
         return 0;
     }

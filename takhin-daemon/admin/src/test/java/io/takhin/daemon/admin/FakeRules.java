@@ -1,6 +1,7 @@
 package io.takhin.daemon.admin;
 
 import io.takhin.common.model.config.ConfigEntry;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.util.List;
 import java.util.Map;
@@ -22,12 +23,29 @@ final class FakeRules implements TopicConfigRules {
 
     @Override
     public Map<String, String> topicDefaults(Map<String, String> brokerConfigs) {
-        return Map.of();
+        var value = brokerConfigs.get("log.retention.ms");
+        return value == null ? Map.of() : Map.of("retention.ms", value);
+    }
+
+    @Override
+    public Map<String, String> brokerConfigs(Map<String, String> topicDefaults) {
+        var value = topicDefaults.get("retention.ms");
+        return value == null ? Map.of() : Map.of("log.retention.ms", value);
     }
 
     @Override
     public Map<String, String> brokerNames() {
+        return Map.of("log.retention.ms", "retention.ms");
+    }
+
+    @Override
+    public Map<String, String> foundingConfigs() {
         return Map.of();
+    }
+
+    @Override
+    public void useDefaultsIn(ClusterControl control) {
+        // The defaults of this fake never change.
     }
 
     @Override

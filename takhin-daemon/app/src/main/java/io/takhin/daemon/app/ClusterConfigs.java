@@ -1,12 +1,10 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
-import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.port.ClusterState;
-import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 
-/** Applies the configs that were set at run time to this node, now and after each change. */
-record ClusterConfigs(Configuration configuration, KafkaTopicConfigRules rules, KafkaServer kafka) {
+/** Applies the connection limits that were set at run time to this node, now and after each change. */
+record ClusterConfigs(Configuration configuration, KafkaServer kafka) {
 
     /** Starts to apply the configs of an open backend. */
     void follow(ClusterState backend) {
@@ -18,7 +16,6 @@ record ClusterConfigs(Configuration configuration, KafkaTopicConfigRules rules, 
     private synchronized void apply(ClusterState backend) {
         var control = backend.metadata().control();
         int node = configuration.node().id();
-        rules.cluster(rules.topicDefaults(control.configsOf(ClusterControl.ALL_NODES)));
         kafka.listeners()
                 .connectionLimits(
                         control.number(node, "max.connections")

@@ -14,6 +14,7 @@ import io.takhin.daemon.app.certificate.PresentedCertificates;
 import io.takhin.daemon.app.directory.DataDirectory;
 import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.StateFiles;
+import io.takhin.daemon.app.health.DefaultsMismatch;
 import io.takhin.daemon.app.health.NodeFaults;
 import io.takhin.daemon.app.health.ProbeRunner;
 import io.takhin.daemon.app.health.StorageChecks;
@@ -104,6 +105,8 @@ final class Daemon implements AutoCloseable {
         });
         this.records = new MeteredRecords(backend, backend::metadata);
         this.rules = LogOptions.rules(configuration);
+        var mismatch = new DefaultsMismatch(configuration.topics().configs(), rules);
+        faults.watch(Problem.DEFAULTS_MISMATCH, () -> backend.isServing() ? mismatch.warning() : Optional.empty());
         this.backup = new NodeBackup(configuration);
         faults.watch(Problem.BACKUP_FAILING, backup::problem);
         this.security = NodeSecurity.open(configuration, directory.path());
@@ -270,7 +273,7 @@ final class Daemon implements AutoCloseable {
                 return;
             }
             security.current(opened.metadata(), kafka.listeners()::closeInvalidLogins);
-            new ClusterConfigs(configuration, rules, kafka).follow(opened);
+            new ClusterConfigs(configuration, kafka).follow(opened);
             var probed = new ArrayList<>(
                     kafka.start(opened, records, rules, directory.path().resolve("logs")));
             probed.addAll(new StorageChecks(opened, directory.path()).all());
@@ -399,7 +402,7 @@ final class Daemon implements AutoCloseable {
             start.awaitEnd();
             probe.close();
             reports.close();
-            backend.handOver();
+            handOver();
             kafka.close();
             // After the listeners, so that its last restore point has everything that they acknowledged.
             backup.close();
@@ -415,6 +418,11 @@ final class Daemon implements AutoCloseable {
             release(directory);
         }
         LOG.atInfo().log("closed");
+    }
+
+    /** Transfers the leadership of all Raft groups before a shutdown. Only the first call has an effect. */
+    void handOver() {
+        backend.handOver();
     }
 
     private static void release(DataDirectory directory) {

@@ -12,21 +12,17 @@ import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.app.health.NodeFaults;
 import io.takhin.daemon.app.health.ProbeRunner;
 import io.takhin.daemon.app.logging.RecentLog;
-import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.DeletionPause;
-import io.takhin.daemon.core.metadata.DisputedDefaults;
 import io.takhin.daemon.metrics.MeteredRecords;
 import io.takhin.daemon.metrics.MetricsReader;
 import io.takhin.daemon.metrics.PrometheusText;
 import io.takhin.daemon.metrics.ThreadDump;
 import io.takhin.daemon.port.ChangeOptions;
-import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NodeReports;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -83,18 +79,6 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
             var _ = Call.within(ChangeOptions.DEFAULT.timeout()).change(acknowledged);
         }
         return (recovered ? 1 : 0) + faults.acknowledge(deleteUnreadable);
-    }
-
-    @Override
-    public int acceptDefaults() {
-        var former = DisputedDefaults.in(state.metadata().control())
-                .ofFormerNodes(id -> state.cluster().nodes().stream().anyMatch(node -> node.id() == id));
-        if (!former.isEmpty()) {
-            var change = new ConfigChange(Map.of(), former);
-            var changed = state.get().alterNodeConfigs(ClusterControl.DISPUTED_DEFAULTS, change, ChangeOptions.DEFAULT);
-            var _ = Call.within(ChangeOptions.DEFAULT.timeout()).change(changed);
-        }
-        return former.size();
     }
 
     @Override

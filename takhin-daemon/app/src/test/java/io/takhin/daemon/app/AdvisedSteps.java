@@ -18,7 +18,7 @@ record AdvisedSteps(EmbeddedCluster cluster) {
     void acknowledge() {
         for (int id : cluster.running()) {
             if (!cluster.problems(id, "raft-file-damaged").isEmpty()) {
-                cluster.call(id, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null, null));
+                cluster.call(id, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null));
             }
         }
     }
@@ -49,7 +49,7 @@ record AdvisedSteps(EmbeddedCluster cluster) {
     ClusterRecover.Plan recover(int at) {
         var plan = Recoveries.run(request -> cluster.recover(at, request));
         cluster.awaitReady(at);
-        cluster.call(at, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null, null));
+        cluster.call(at, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null));
         return plan;
     }
 

@@ -373,7 +373,7 @@ class LostRaftEntriesIT {
         assertEquals(leaders, cluster.leaders(1));
         writes.assertPresent(0, 1);
         awaitProblem("raft-file-damaged", segment.toString());
-        cluster.call(3, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null, null));
+        cluster.call(3, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null));
         cluster.awaitHealthy();
         cluster.stop(1);
         cluster.lead(3);

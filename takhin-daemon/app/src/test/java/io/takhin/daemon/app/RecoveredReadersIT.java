@@ -79,7 +79,7 @@ class RecoveredReadersIT {
             continuesOnlyLaterStreams();
             lowersOnlyEarlierOffsets();
             assertFalse(cluster.problems(1, "copies-kept").isEmpty());
-            cluster.call(1, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null, null));
+            cluster.call(1, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null));
             cluster.await(
                     "the end of the warning",
                     () -> cluster.problems(1, "copies-kept").isEmpty());

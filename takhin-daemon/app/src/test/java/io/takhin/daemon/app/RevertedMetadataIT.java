@@ -90,7 +90,7 @@ class RevertedMetadataIT {
         }
         grow();
         assertTrue(hasFirstRecord("grown"));
-        cluster.call(1, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null, null));
+        cluster.call(1, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null));
         cluster.awaitHealthy();
         for (var topic : TOPICS) {
             cluster.await("deletions in " + topic, () -> {

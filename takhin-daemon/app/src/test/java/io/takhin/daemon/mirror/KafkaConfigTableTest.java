@@ -1,6 +1,5 @@
 package io.takhin.daemon.mirror;
 
-import io.takhin.testing.Clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import io.takhin.common.config.ConfigSources;
 import io.takhin.common.config.HostPort;
 import io.takhin.daemon.app.settings.KafkaNames;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
+import io.takhin.testing.Clone;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,7 +94,7 @@ class KafkaConfigTableTest {
         group.min.session.timeout.ms=10          | STATIC_BROKER_CONFIG | groups.minSessionTimeout
         transaction.two.phase.commit.enable=true | STATIC_BROKER_CONFIG | refused here
         delete.topic.enable=true                 | DEFAULT_CONFIG       |
-        message.max.bytes=9000000                | STATIC_BROKER_CONFIG | topics.configs
+        message.max.bytes=9000000                | STATIC_BROKER_CONFIG | topic set-defaults
         num.io.threads=99                        | STATIC_BROKER_CONFIG |
         """)
     void reportsWhatOnlyTheSourceAllows(String setting, ConfigSource source, String expected) {

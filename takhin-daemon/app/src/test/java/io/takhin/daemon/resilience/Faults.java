@@ -210,8 +210,7 @@ final class Faults {
 
     private void acknowledge(int id) {
         try (var admin = cluster.admin(id)) {
-            admin.call(
-                    AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null, null), Duration.ofSeconds(30));
+            admin.call(AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null), Duration.ofSeconds(30));
         }
     }
 

@@ -89,7 +89,7 @@ public final class Backup implements AutoCloseable {
         this.pauses = new AppendPauses(backend);
         this.peers = new BackupPeers(backend, this::handle);
         this.logs = new LocalLogs(backend, rules, transactions);
-        this.offsets = new ClusterOffsets(backend, peers, rules);
+        this.offsets = new ClusterOffsets(backend, peers);
         this.continuous = options.map(
                         set -> new ContinuousBackup(set, offsets, logs, ClusterClock.SYSTEM, System::nanoTime))
                 .orElse(null);
@@ -104,13 +104,9 @@ public final class Backup implements AutoCloseable {
         peers.serve();
     }
 
-    /**
-     * Returns the part of the cluster's metadata that is stored in a backup.
-     *
-     * @param topicDefaults the defaults of topic configs that the node's configuration overrides
-     */
-    public static BackupMetadata metadataOf(MetadataImage image, Map<String, String> topicDefaults) {
-        return ClusterOffsets.metadataOf(image, topicDefaults);
+    /** Returns the part of the cluster's metadata that is stored in a backup. */
+    public static BackupMetadata metadataOf(MetadataImage image) {
+        return ClusterOffsets.metadataOf(image);
     }
 
     /**

@@ -10,7 +10,6 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.BlockingCall;
 import java.io.IOException;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -58,9 +57,9 @@ final class BackupSearches implements AutoCloseable {
                         options.secret().get().stream().toList(),
                         threads);
                 var writers = new TreeSet<>(image.control().backupWriters());
-                return Outcome.done(new DiscardedRecordsSearch(
-                                options.url(), reader, cluster, Backup.metadataOf(image, Map.of()), writers)
-                        .run(request));
+                return Outcome.done(
+                        new DiscardedRecordsSearch(options.url(), reader, cluster, Backup.metadataOf(image), writers)
+                                .run(request));
             } catch (IOException | TakhinException e) {
                 return Outcome.reject(Rejection.Reason.STORAGE_FAILED, options.url() + ": " + e.getMessage());
             } finally {

@@ -4,7 +4,6 @@ import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.backup.BackupMetadata;
 import io.takhin.common.backup.write.Cut;
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MirrorLink;
@@ -12,7 +11,6 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.security.ClientQuota;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.log.PartitionReplicas;
-import io.takhin.daemon.port.log.TopicConfigRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Reads the steps of a {@link ConsistentCut} from the leaders of the data groups. Thread-safe. */
-record ClusterOffsets(Backend backend, BackupPeers peers, TopicConfigRules rules) implements ConsistentCut.Cluster {
+record ClusterOffsets(Backend backend, BackupPeers peers) implements ConsistentCut.Cluster {
 
     /** The time for a reply beyond the time that the other node waits itself. */
     private static final Duration REPLY_TIMEOUT = LocalLogs.OFFSETS_TIMEOUT.plusSeconds(1);
@@ -121,17 +119,13 @@ record ClusterOffsets(Backend backend, BackupPeers peers, TopicConfigRules rules
                 .flatMap(topic -> topic.generations().runs().stream())
                 .mapToInt(run -> run.generation().epochBase())
                 .reduce(0, Math::max);
-        var defaults = rules.effective(Map.of()).stream()
-                .filter(config -> config.source() == ConfigEntry.Source.NODE)
-                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
         // Read after the offsets, so that it is beyond the ids of all producers in the cut.
         long nextProducerId = backend.metadata().nextProducerId();
-        return new Cut(
-                image.clusterId(), metadataOf(image, defaults), term + epochBase, nextProducerId, extents, problems);
+        return new Cut(image.clusterId(), metadataOf(image), term + epochBase, nextProducerId, extents, problems);
     }
 
     /** What a backup keeps of the metadata. */
-    static BackupMetadata metadataOf(MetadataImage image, Map<String, String> topicDefaults) {
+    static BackupMetadata metadataOf(MetadataImage image) {
         var security = image.security();
         var users = security.users().entrySet().stream()
                 .flatMap(user -> user.getValue().entrySet().stream()
@@ -146,7 +140,6 @@ record ClusterOffsets(Backend backend, BackupPeers peers, TopicConfigRules rules
         return new BackupMetadata(
                 image.topicsByName().stream().map(TopicState::definition).toList(),
                 image.control().nodeConfigs(),
-                topicDefaults,
                 security.authorization(),
                 security.nodeTls(),
                 users,

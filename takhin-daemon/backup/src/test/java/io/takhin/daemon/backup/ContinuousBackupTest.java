@@ -155,7 +155,7 @@ class ContinuousBackupTest {
         backup = new ContinuousBackup(
                 new BackupOptions(
                         "memory", store, Optional::empty, Duration.ofMinutes(1), retention, 0, false, "a test"),
-                new ClusterOffsets(backend, peers, rules),
+                new ClusterOffsets(backend, peers),
                 logs,
                 () -> Instant.ofEpochMilli(1_800_000_000_000L + elapsedMs.get()),
                 () -> TimeUnit.MILLISECONDS.toNanos(elapsedMs.get()));

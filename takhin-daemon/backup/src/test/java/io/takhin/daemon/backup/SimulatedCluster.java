@@ -170,7 +170,7 @@ final class SimulatedCluster implements BackupSession.Cluster, ConsistentCut.Clu
 
     /** The metadata for a backup, in which each partition has taken part in each {@link #recoverAll}. */
     BackupMetadata saved(MetadataImage known) {
-        var plain = Backup.metadataOf(known, Map.of());
+        var plain = Backup.metadataOf(known);
         var epochs = IntStream.rangeClosed(1, recoveryEpoch).boxed().toList();
         var topics = plain.topics().stream()
                 .map(topic -> new TopicDefinition(
@@ -188,7 +188,6 @@ final class SimulatedCluster implements BackupSession.Cluster, ConsistentCut.Clu
                 : new BackupMetadata(
                         topics,
                         List.of(),
-                        Map.of(),
                         plain.authorization(),
                         false,
                         List.of(),

@@ -139,9 +139,7 @@ record ClusterStatus(
             for (var problem : member.condition().problems()) {
                 // These problems of other nodes are skipped: this node has the same metadata, and knows sooner that a
                 // pause of deletions has ended.
-                if (!problem.is(Problem.DELETION_PAUSED)
-                        && !problem.is(Problem.COPIES_KEPT)
-                        && !problem.is(Problem.DEFAULTS_MISMATCH)) {
+                if (!problem.is(Problem.DELETION_PAUSED) && !problem.is(Problem.COPIES_KEPT)) {
                     problems.add(problem.on(member.nodeId()));
                 }
             }

@@ -230,7 +230,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 .topic(id.topicId())
                 .filter(topic -> id.partition() < topic.partitionCount()
                         && mayDelete(topic.groups().get(id.partition())))
-                .filter(topic -> member.defaults().allowCompaction(topic) && !clock.mayBeAhead())
+                .filter(_ -> !clock.mayBeAhead())
                 .isPresent();
     }
 
@@ -241,7 +241,6 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         var image = group.machine().image();
         var logs = image.topics().stream()
                 .map(DataGroupImage.Placed::topic)
-                .filter(member.defaults()::allowRetention)
                 .flatMap(image::partitionsOf)
                 .flatMap(id -> groups.replicas().online(id).stream());
         retention.expired(logs, member.clocks().agreedMs()).ifPresent(command -> propose(group, command));

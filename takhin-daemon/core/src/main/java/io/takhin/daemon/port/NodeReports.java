@@ -19,12 +19,6 @@ public interface NodeReports {
      */
     int acknowledge(boolean deleteUnreadable);
 
-    /**
-     * Discards the disputed topic defaults of nodes that have left the cluster, so that the members' defaults can
-     * delete records. Returns the number of discarded values.
-     */
-    int acceptDefaults();
-
     /** Problems of the node below the backend, such as an I/O error. */
     List<Health.Reason> faults();
 

@@ -31,7 +31,8 @@ record ClusterFormat(DirectPorts ports) {
                             + " backup, or move the directory logs away to create a new cluster");
         }
         var existing = isNew ? new IdSource().draw().toString() : image.clusterId();
-        accept(new FormatCluster(clusterId.isEmpty() ? existing : clusterId, 1));
+        var configs = ports.rules().foundingConfigs();
+        accept(new FormatCluster(clusterId.isEmpty() ? existing : clusterId, 1, List.of(), configs));
         if (image.featureLevel() == FeatureLevel.UNSET) {
             accept(new RaiseFeatureLevel(FeatureLevel.NEWEST, null));
         }

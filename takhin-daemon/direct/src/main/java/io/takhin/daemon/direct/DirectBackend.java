@@ -103,6 +103,9 @@ public final class DirectBackend implements Backend {
         CommandReplay.catchUp(ports.store(), ports.commands());
         new ClusterFormat(ports).apply(settings.clusterId());
         var backend = new DirectBackend(settings, ports);
+        // The topic defaults must apply before retention and compaction start.
+        ports.rules().useDefaultsIn(ports.store().image().control());
+        var _ = backend.onMetadata(image -> ports.rules().useDefaultsIn(image.control()));
         ports.logs().open(ports.store().image().topics(), progress);
         for (var topic : ports.store().image().topics()) {
             backend.partitions.serve(topic);

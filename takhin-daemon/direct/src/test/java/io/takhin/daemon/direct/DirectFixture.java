@@ -51,9 +51,14 @@ final class DirectFixture {
     }
 
     static DirectPorts ports(Path data, ReplicaStore logs, RecordedFaults faults) throws IOException {
+        return ports(data, logs, rules(), faults);
+    }
+
+    static DirectPorts ports(Path data, ReplicaStore logs, KafkaTopicConfigRules rules, RecordedFaults faults)
+            throws IOException {
         return new DirectPorts(
                 logs,
-                rules(),
+                rules,
                 store(data),
                 FileCommandLog.open(data.resolve("meta").resolve("commands")),
                 FreeSpace.of(data),

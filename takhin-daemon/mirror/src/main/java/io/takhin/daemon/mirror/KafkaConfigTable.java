@@ -126,12 +126,13 @@ final class KafkaConfigTable {
             row(
                     Rule.TOPIC_DEFAULT,
                     "log.message.timestamp.(difference|after).max.ms",
-                    "message.timestamp.after.max.ms in topics.configs, by default one hour"),
+                    "the default of message.timestamp.after.max.ms, one hour unless takhin topic set-defaults changes"
+                            + " it"),
             row(Rule.TOPIC_DEFAULT, """
                 message.max.bytes max.decompressed.message.bytes compression.type log.cleanup.policy
                 log.retention.(bytes|hours|minutes|ms) log.message.timestamp.*
                 log.cleaner.(delete.retention.ms|min.compaction.lag.ms|max.compaction.lag.ms)
-                """, "topics.configs"),
+                """, "the defaults of takhin topic set-defaults"),
             // Limits that only divide a response, forbid more than here, or change the timing.
             row(Rule.NONE, """
                 fetch.max.bytes max.request.partition.size.limit max.incremental.fetch.session.cache.slots

@@ -144,19 +144,23 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                 .configs();
         var change = new ConfigChange(request.set(), request.remove());
         var topic = call.change(backend.alterConfigs(request.name(), change, call.options(request.dryRun())));
-        var after = topic.configs();
-        var names = new TreeSet<>(before.keySet());
-        names.addAll(after.keySet());
-        var differences = names.stream()
-                .filter(name -> !Objects.equals(before.get(name), after.get(name)))
-                .map(name -> new TopicAlter.Difference(name, before.get(name), after.get(name)))
-                .toList();
+        var differences = differences(before, topic.configs());
         return new TopicAlter.Reply(
                 differences.isEmpty() ? Change.UNCHANGED : Change.CHANGED,
                 request.dryRun(),
                 request.name(),
                 differences,
                 request.dryRun() || differences.isEmpty() ? null : backupWarning("change of the retention", topic, -1));
+    }
+
+    /** The configs whose values differ, by name. */
+    static List<TopicAlter.Difference> differences(Map<String, String> before, Map<String, String> after) {
+        var names = new TreeSet<>(before.keySet());
+        names.addAll(after.keySet());
+        return names.stream()
+                .filter(name -> !Objects.equals(before.get(name), after.get(name)))
+                .map(name -> new TopicAlter.Difference(name, before.get(name), after.get(name)))
+                .toList();
     }
 
     /** The warning for a change that was just made without a restore point before it; otherwise null. */

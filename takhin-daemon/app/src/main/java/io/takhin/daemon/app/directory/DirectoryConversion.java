@@ -106,9 +106,10 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         var image = image(StandaloneFiles.commands(data), wanted);
         int id = configuration.node().id();
         var ids = new RaftGroupIds(image.clusterId(), image.dataGroups());
+        var rules = LogOptions.rules(configuration);
+        rules.useDefaultsIn(image.control());
         var store = new DiskLogStore(
-                StorageOptions.in(data.resolve("logs")).standalone(StandaloneFiles.syncedOffsets(data)),
-                LogOptions.rules(configuration));
+                StorageOptions.in(data.resolve("logs")).standalone(StandaloneFiles.syncedOffsets(data)), rules);
         try (store) {
             store.open(image.topics(), (_, _) -> {});
             var producers = recover(store);

@@ -168,14 +168,12 @@ public final class DirectoryRestore {
         return new Restored("", bytes);
     }
 
-    /** The defaults of topic configs that the saved cluster had from its configuration file or set at run time. */
+    /** The topic defaults of the saved cluster, by topic config name. */
     public static Map<String, String> topicDefaults(BackupMetadata saved) {
-        var defaults = new HashMap<>(saved.topicDefaults());
-        defaults.putAll(new KafkaTopicConfigRules(Map.of())
+        return new KafkaTopicConfigRules(Map.of())
                 .topicDefaults(saved.configs().stream()
                         .filter(config -> config.node().equals(ClusterControl.ALL_NODES))
-                        .collect(Collectors.toMap(NodeConfig::name, NodeConfig::value))));
-        return defaults;
+                        .collect(Collectors.toMap(NodeConfig::name, NodeConfig::value)));
     }
 
     /** The topics whose newest record has passed its retention time by a given time, once all records were read. */

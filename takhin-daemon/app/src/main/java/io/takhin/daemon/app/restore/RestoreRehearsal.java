@@ -86,7 +86,7 @@ public final class RestoreRehearsal {
         var node = NodeIdentity.of(directory).orElseThrow();
         var image = InitialSnapshots.metadata(directory, new RaftGroupIds(node.clusterId(), node.dataGroups()));
         var wanted = point.metadata();
-        var restored = Backup.metadataOf(image, wanted.topicDefaults());
+        var restored = Backup.metadataOf(image);
         require(restored.topics().equals(wanted.topics()), "the topics differ");
         require(Set.copyOf(restored.configs()).equals(Set.copyOf(wanted.configs())), "the configs differ");
         require(Set.copyOf(restored.users()).equals(Set.copyOf(wanted.users())), "the users differ");

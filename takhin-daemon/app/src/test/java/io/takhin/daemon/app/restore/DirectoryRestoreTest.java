@@ -418,7 +418,6 @@ class DirectoryRestoreTest {
                 List.of(new TopicDefinition(
                         "orders", TOPIC_ID, 1, 3, 5, Map.of(), List.of(List.of(3, 1, 2)), List.of(List.of(2)))),
                 List.of(new NodeConfig("", "max.connections", "77")),
-                Map.of(),
                 authorization,
                 authorization == Authorization.ENFORCE,
                 users,

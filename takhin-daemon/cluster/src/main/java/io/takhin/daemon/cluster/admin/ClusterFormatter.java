@@ -7,12 +7,13 @@ import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
+import io.takhin.daemon.port.log.TopicConfigRules;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives a new cluster its id, its data groups and its first feature level. Thread-safe. */
+/** Gives a new cluster its id, its data groups, its topic defaults and its first feature level. Thread-safe. */
 public final class ClusterFormatter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormatter.class);
@@ -22,12 +23,19 @@ public final class ClusterFormatter {
     private final MetadataClient metadata;
     private final FeatureLevels levels;
     private final RaftOptions options;
+    private final TopicConfigRules rules;
 
-    ClusterFormatter(RaftOptions options, RaftGroups groups, MetadataClient metadata, FeatureLevels levels) {
+    ClusterFormatter(
+            RaftOptions options,
+            RaftGroups groups,
+            MetadataClient metadata,
+            FeatureLevels levels,
+            TopicConfigRules rules) {
         this.groups = groups;
         this.metadata = metadata;
         this.levels = levels;
         this.options = options;
+        this.rules = rules;
     }
 
     /** Assigns the cluster id; changes nothing if the cluster has one. Blocks until it is decided. */
@@ -65,6 +73,7 @@ public final class ClusterFormatter {
      * been added, so the current voters are the initial ones.
      */
     private MetadataCommand command() {
-        return new MetadataCommand.FormatCluster(options.clusterId(), options.dataGroups(), metadata.voters());
+        return new MetadataCommand.FormatCluster(
+                options.clusterId(), options.dataGroups(), metadata.voters(), rules.foundingConfigs());
     }
 }

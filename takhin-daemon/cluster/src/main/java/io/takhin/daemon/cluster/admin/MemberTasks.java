@@ -24,7 +24,6 @@ import io.takhin.daemon.cluster.placement.SoleReplicas;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.status.ApplyLag;
 import io.takhin.daemon.cluster.status.DataGroupLocations;
-import io.takhin.daemon.cluster.status.DeletionDefaults;
 import io.takhin.daemon.cluster.status.FollowerLag;
 import io.takhin.daemon.cluster.status.MemberClocks;
 import io.takhin.daemon.cluster.status.MemberMonitor;
@@ -97,7 +96,6 @@ public final class MemberTasks implements TopicChanges.Placement {
     private final ChangeDriver driver;
     private final AddressUpdater addresses;
     private final MemberClocks clocks;
-    private final DeletionDefaults defaults;
     private final RemovalDetector removal;
     private final SplitBrainDetector splitBrain;
     private final Peers peers;
@@ -168,9 +166,8 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.own = new OwnStatus(
                 options, ports, groups, registry, lag, lostEntries, addresses, this::condition, () -> placed.get());
         this.clocks = new MemberClocks(groups.metadata(), monitor, clock, time, options.directory());
-        this.defaults = new DeletionDefaults(metadata, monitor);
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
-        this.formatter = new ClusterFormatter(options, groups, metadata, levels);
+        this.formatter = new ClusterFormatter(options, groups, metadata, levels, ports.rules());
     }
 
     /** The problems of this node as a member of the cluster. */
@@ -180,12 +177,7 @@ public final class MemberTasks implements TopicChanges.Placement {
     }
 
     private List<Health.Reason> polledProblems() {
-        return Stream.of(
-                        registry.failedLinks(),
-                        applyLag.problems(),
-                        clocks.problems(),
-                        defaults.problems(),
-                        splitBrain.problems())
+        return Stream.of(registry.failedLinks(), applyLag.problems(), clocks.problems(), splitBrain.problems())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -198,11 +190,6 @@ public final class MemberTasks implements TopicChanges.Placement {
     /** Compares this node's clock with those of the others. */
     public MemberClocks clocks() {
         return clocks;
-    }
-
-    /** Compares this node's topic defaults with those of the others. */
-    public DeletionDefaults defaults() {
-        return defaults;
     }
 
     /** The Raft groups that lack entries. */
@@ -315,7 +302,6 @@ public final class MemberTasks implements TopicChanges.Placement {
         condition = now;
         monitor.followersAnswered(lag.led());
         var status = status();
-        defaults.update(status);
         registry.statusReceived(status);
         registry.updateMembers(own::configuration, monitor.statuses());
         monitor.forget(registry::hasLeft);

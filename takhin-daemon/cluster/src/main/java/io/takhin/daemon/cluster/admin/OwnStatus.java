@@ -6,7 +6,6 @@ import io.takhin.daemon.cluster.admission.PeerRegistry;
 import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.membership.AddressUpdater;
-import io.takhin.daemon.cluster.status.DeletionDefaults;
 import io.takhin.daemon.cluster.status.FollowerLag;
 import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.port.NodeCondition;
@@ -69,8 +68,7 @@ record OwnStatus(
                 groups.producers().usedPercent(),
                 lostEntries.blocked(),
                 ports.clock().local().millis(),
-                addresses.moved(),
-                DeletionDefaults.of(ports.rules()));
+                addresses.moved());
     }
 
     /** The members that this node knows. */

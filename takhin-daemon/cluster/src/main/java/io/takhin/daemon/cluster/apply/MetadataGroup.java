@@ -60,11 +60,15 @@ public final class MetadataGroup implements ClusterMachine {
         }
     }
 
-    /** Uses an open store. Its content is used only if it matches the snapshot. */
+    /**
+     * Uses an open store. Its content is used only if it matches the snapshot. The rules get the topic defaults of each
+     * new image.
+     */
     public MetadataGroup(MetadataStore store, TopicConfigRules rules, FaultHandler faults) {
         this.store = store;
         this.rules = rules;
         this.faults = faults;
+        listeners.add(image -> rules.useDefaultsIn(image.control()));
     }
 
     /** The newest image. Thread-safe. */
@@ -96,6 +100,7 @@ public final class MetadataGroup implements ClusterMachine {
 
     private Optional<String> configProblem(MetadataCommand command) {
         return switch (command) {
+            case MetadataCommand.FormatCluster format -> rules.problem(rules.topicDefaults(format.configs()));
             case MetadataCommand.CreateTopic create -> rules.problem(create.configs());
             case MetadataCommand.AlterConfigs alter ->
                 newest.image.topic(alter.id()).flatMap(topic -> {

@@ -127,13 +127,6 @@ public final class MetadataClient {
         }
     }
 
-    /** Proposes a command if this node leads, and does not wait; the caller will try again. */
-    public void offerAsLeader(MetadataCommand command) {
-        if (group.leads()) {
-            var _ = group.client().command(MetadataGroup.toBytes(command), PROPOSE_TIMEOUT);
-        }
-    }
-
     /** Proposes a command and waits until this replica has applied it. */
     private Outcome<CommandReply> send(MetadataCommand command, Duration timeout) {
         long deadline = time().nanoTime() + timeout.toNanos();

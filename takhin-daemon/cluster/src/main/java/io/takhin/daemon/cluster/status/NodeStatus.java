@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  * @param blocked the Raft groups in which it can't help to elect a leader, because entries may be lost
  * @param clockMs its wall clock, in ms since the epoch; 0 while it waits to be added
  * @param moved the members that it reaches at another Raft address than that of the membership
- * @param deletionDefaults see {@link DeletionDefaults#of}
  */
 public record NodeStatus(
         int nodeId,
@@ -77,8 +76,7 @@ public record NodeStatus(
         int producerPercent,
         List<String> blocked,
         long clockMs,
-        List<NodeAddress> moved,
-        Map<String, String> deletionDefaults) {
+        List<NodeAddress> moved) {
     /**
      * Maximum number of offline replicas in a status. With more, all replicas of their data groups count as offline.
      */
@@ -113,8 +111,7 @@ public record NodeStatus(
                 0,
                 List.of(),
                 0,
-                List.of(),
-                Map.of());
+                List.of());
     }
 
     /** The feature levels that a release supports. */

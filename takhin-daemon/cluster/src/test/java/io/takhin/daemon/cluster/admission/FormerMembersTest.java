@@ -54,8 +54,7 @@ class FormerMembersTest {
                 0,
                 List.of(),
                 0,
-                List.of(),
-                Map.of());
+                List.of());
     }
 
     /** Lets a minute pass in which these members answer. */

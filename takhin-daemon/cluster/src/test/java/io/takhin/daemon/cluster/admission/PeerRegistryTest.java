@@ -309,7 +309,6 @@ class PeerRegistryTest {
                 0,
                 List.of(),
                 0,
-                List.of(),
-                Map.of());
+                List.of());
     }
 }

@@ -53,9 +53,6 @@ public record ClusterControl(
     /** The config that limits what a node copies from others, in bytes per second (KIP-73). */
     public static final String COPY_THROTTLE = "follower.replication.throttled.rate";
 
-    /** The key for the {@link DisputedDefaults}. */
-    public static final String DISPUTED_DEFAULTS = "defaults:";
-
     private static final String GROUP = "group:";
 
     /** Copies the collections. */
@@ -118,15 +115,9 @@ public record ClusterControl(
         return GROUP + id;
     }
 
-    /** Whether only the cluster itself sets the configs with this key. */
-    static boolean isInternal(String key) {
-        return key.equals(DISPUTED_DEFAULTS);
-    }
-
     /** All configs as admin clients and backups see them. */
     public List<NodeConfig> nodeConfigs() {
         return configs.entrySet().stream()
-                .filter(node -> !isInternal(node.getKey()))
                 .flatMap(node -> node.getValue().entrySet().stream()
                         .map(config -> new NodeConfig(node.getKey(), config.getKey(), config.getValue())))
                 .toList();

@@ -172,7 +172,6 @@ final class ControlMachine {
         alter.remove().forEach(own::remove);
         var next = control.withConfigs(alter.node(), own, requesters);
         long chars = next.configs().entrySet().stream()
-                .filter(configs -> !ClusterControl.isInternal(configs.getKey()))
                 .flatMap(configs -> configs.getValue().entrySet().stream())
                 .mapToLong(config ->
                         config.getKey().length() + (long) config.getValue().length())

@@ -18,12 +18,20 @@ public sealed interface MetadataCommand {
      * The first command of a cluster. In a restored or converted cluster it only adds the placements.
      *
      * @param voters the ids of the initial voters, which begin with all data groups; empty on a standalone node
+     * @param configs the broker configs of all nodes that a new cluster begins with, which are its topic defaults
      */
-    record FormatCluster(String clusterId, int dataGroups, List<Integer> voters) implements MetadataCommand {
+    record FormatCluster(String clusterId, int dataGroups, List<Integer> voters, Map<String, String> configs)
+            implements MetadataCommand {
 
-        /** Copies the list. */
+        /** Copies the collections. */
         public FormatCluster {
             voters = List.copyOf(voters);
+            configs = Map.copyOf(configs);
+        }
+
+        /** The command for a cluster that begins with Kafka's topic defaults. */
+        public FormatCluster(String clusterId, int dataGroups, List<Integer> voters) {
+            this(clusterId, dataGroups, voters, Map.of());
         }
 
         /** The command for metadata whose data groups are not on the nodes of a cluster yet. */

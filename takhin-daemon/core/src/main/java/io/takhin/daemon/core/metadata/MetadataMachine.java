@@ -161,6 +161,10 @@ public final class MetadataMachine {
         }
         var events =
                 new ArrayList<MetadataEvent>(List.of(new ClusterFormatted(format.clusterId(), format.dataGroups())));
+        if (!format.configs().isEmpty()) {
+            events.add(new MetadataEvent.ControlReplaced(
+                    image.control().withConfigs(ClusterControl.ALL_NODES, format.configs(), List.of())));
+        }
         events.addAll(PlacementMachine.first(image.with(events), format.voters()));
         return new Decision.Accepted(events);
     }

@@ -3,12 +3,16 @@ package io.takhin.daemon.port.log;
 import io.takhin.common.model.TopicNames;
 import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.daemon.core.Rejection;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The valid topic configs: Kafka's names, bounds and defaults. */
+/**
+ * The valid topic configs: Kafka's names, bounds and defaults. The metadata stores a cluster's own topic defaults as
+ * broker configs of all nodes, as in Kafka.
+ */
 public interface TopicConfigRules {
 
     /**
@@ -28,16 +32,29 @@ public interface TopicConfigRules {
      */
     Map<String, String> topicDefaults(Map<String, String> brokerConfigs);
 
+    /** The topic defaults that the metadata has, by topic config name. */
+    default Map<String, String> defaultsIn(ClusterControl control) {
+        return topicDefaults(control.configsOf(ClusterControl.ALL_NODES));
+    }
+
+    /**
+     * The broker configs that set these topic defaults; the inverse of {@link #topicDefaults}.
+     *
+     * @throws IllegalArgumentException if a topic config can't have a default
+     */
+    Map<String, String> brokerConfigs(Map<String, String> topicDefaults);
+
     /** The broker configs that are topic defaults, with the topic config for each. */
     Map<String, String> brokerNames();
 
     /** All configs of a topic with its own {@code configs}, by name, with defaults and the source of each. */
     List<ConfigEntry> effective(Map<String, String> configs);
 
-    /** This node's topic defaults, ignoring the defaults that are set for the whole cluster. */
-    default List<ConfigEntry> ownDefaults() {
-        return effective(Map.of());
-    }
+    /** The topic defaults that a cluster gets if this node founds it, as broker configs. */
+    Map<String, String> foundingConfigs();
+
+    /** Replaces the topic defaults by those in the metadata. The backend calls this for each image, in order. */
+    void useDefaultsIn(ClusterControl control);
 
     /** The largest record batch that a topic with these configs accepts, in bytes ({@code max.message.bytes}). */
     int batchBytesMax(Map<String, String> configs);

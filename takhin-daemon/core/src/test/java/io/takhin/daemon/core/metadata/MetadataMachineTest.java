@@ -105,6 +105,23 @@ class MetadataMachineTest {
     }
 
     @Test
+    void takesTheTopicDefaultsOnlyFromTheFounding() {
+        // Given
+        var forever = Map.of("log.retention.ms", "-1");
+        var later = new FormatCluster("c", 1, List.of(1), Map.of("log.retention.ms", "1"));
+
+        // When
+        var founded = after(MetadataImage.EMPTY, new FormatCluster("c", 1, List.of(1), forever));
+        var standalone = after(MetadataImage.EMPTY, new FormatCluster("c", 1, List.of(), forever));
+
+        // Then: a later leader, a conversion and a restore format the cluster again
+        assertEquals(forever, after(founded, later).control().configsOf(ClusterControl.ALL_NODES));
+        assertEquals(forever, after(standalone, later).control().configsOf(ClusterControl.ALL_NODES));
+        assertEquals(Map.of(), after(CLUSTER, later).control().configsOf(ClusterControl.ALL_NODES));
+        assertEquals(1, founded.control().placed().size());
+    }
+
+    @Test
     void spreadsPartitionsRoundTheGroupsAndContinuesThereWhenTheyGrow() {
         // When
         var grown = after(WITH_ORDERS, new AddPartitions(ORDERS, 6));

@@ -87,7 +87,6 @@ public record TopicConfigs(Metadata backend, TopicConfigRules rules) implements 
         return switch (source) {
             case TOPIC -> ConfigSource.TOPIC_CONFIG;
             case CLUSTER -> ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
-            case NODE -> ConfigSource.STATIC_BROKER_CONFIG;
             case DEFAULT -> ConfigSource.DEFAULT_CONFIG;
         };
     }

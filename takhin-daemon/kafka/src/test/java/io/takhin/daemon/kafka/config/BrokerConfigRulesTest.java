@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.config.ConfigEntry;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.util.List;
@@ -105,6 +106,21 @@ class BrokerConfigRulesTest {
         @Override
         public Map<String, String> brokerNames() {
             return Map.of("log.retention.ms", "retention.ms");
+        }
+
+        @Override
+        public Map<String, String> brokerConfigs(Map<String, String> topicDefaults) {
+            return Map.of();
+        }
+
+        @Override
+        public Map<String, String> foundingConfigs() {
+            return Map.of();
+        }
+
+        @Override
+        public void useDefaultsIn(ClusterControl control) {
+            // The defaults of this fake never change.
         }
 
         @Override

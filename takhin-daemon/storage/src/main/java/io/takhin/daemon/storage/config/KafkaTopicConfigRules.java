@@ -2,6 +2,7 @@ package io.takhin.daemon.storage.config;
 
 import io.takhin.common.config.Limit;
 import io.takhin.common.model.config.ConfigEntry;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.lang.ref.WeakReference;
@@ -60,23 +61,20 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
     private static final Map<String, String> BROKER_NAMES =
             brokerNamesOf(ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS);
 
-    private final Map<String, String> nodeDefaults;
-    private final List<ConfigEntry> ownDefaults;
+    private final Map<String, String> foundingConfigs;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Defaults defaults;
 
     /**
      * The defaults of topic configs, and the configs built from them.
      *
-     * @param cluster defaults of the whole cluster
-     * @param all the effective defaults: the cluster's override the node's
+     * @param cluster the cluster's defaults, by topic config name
      * @param shared topics with equal configs share one object
      * @param lastValid the configs that were validated last: requests for many topics usually have equal ones
      * @param lastEffective the last result of {@link #effective}
      */
     private record Defaults(
             Map<String, String> cluster,
-            Map<String, String> all,
             ConcurrentMap<Map<String, String>, WeakReference<LogConfig>> shared,
             AtomicReference<@Nullable Map<String, String>> lastValid,
             AtomicReference<@Nullable Effective> lastEffective) {}
@@ -84,48 +82,35 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
     private record Effective(Map<String, String> configs, List<ConfigEntry> entries) {}
 
     /**
-     * Creates rules with a node's defaults.
+     * Creates the rules.
      *
-     * @param nodeDefaults defaults by topic config name
+     * @param initialDefaults the defaults for a new cluster, by topic config name. They apply until the first call of
+     *     {@link #useDefaultsIn}
      * @throws IllegalArgumentException if one is unknown or out of bounds
      */
-    public KafkaTopicConfigRules(Map<String, String> nodeDefaults) {
-        this.nodeDefaults = Map.copyOf(nodeDefaults);
-        this.defaults = defaults(Map.of());
-        problem(nodeDefaults)
-                .or(() -> Optional.of(TopicState.PROTECTION)
-                        .filter(nodeDefaults::containsKey)
-                        .map(name -> name + " is set on single topics"))
-                .ifPresent(problem -> {
-                    throw new IllegalArgumentException("invalid topic default: " + problem);
-                });
-        this.ownDefaults = effective(Map.of());
+    public KafkaTopicConfigRules(Map<String, String> initialDefaults) {
+        this.defaults = defaults(initialDefaults);
+        problem(initialDefaults).ifPresent(problem -> {
+            throw new IllegalArgumentException("invalid topic default: " + problem);
+        });
+        this.foundingConfigs = brokerConfigs(initialDefaults);
+    }
+
+    private static Defaults defaults(Map<String, String> cluster) {
+        return new Defaults(
+                Map.copyOf(cluster), new ConcurrentHashMap<>(), new AtomicReference<>(), new AtomicReference<>());
     }
 
     @Override
-    public List<ConfigEntry> ownDefaults() {
-        return ownDefaults;
+    public Map<String, String> foundingConfigs() {
+        return foundingConfigs;
     }
 
-    private Defaults defaults(Map<String, String> cluster) {
-        var all = new HashMap<>(nodeDefaults);
-        all.putAll(cluster);
-        return new Defaults(
-                Map.copyOf(cluster),
-                Map.copyOf(all),
-                new ConcurrentHashMap<>(),
-                new AtomicReference<>(),
-                new AtomicReference<>());
-    }
-
-    /**
-     * Replaces the defaults of the whole cluster.
-     *
-     * @param topicConfigs valid defaults by topic config name
-     */
-    public void cluster(Map<String, String> topicConfigs) {
-        if (!topicConfigs.equals(defaults.cluster)) {
-            defaults = defaults(topicConfigs);
+    @Override
+    public void useDefaultsIn(ClusterControl control) {
+        var stored = defaultsIn(control);
+        if (!stored.equals(defaults.cluster)) {
+            defaults = defaults(stored);
             listeners.forEach(Runnable::run);
         }
     }
@@ -161,6 +146,20 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
         return defaults;
     }
 
+    @Override
+    public Map<String, String> brokerConfigs(Map<String, String> topicDefaults) {
+        var configs = new HashMap<String, String>();
+        topicDefaults.forEach((name, value) -> {
+            var synonyms = ServerTopicConfigSynonyms.ALL_TOPIC_CONFIG_SYNONYMS.getOrDefault(name, List.of());
+            if (synonyms.isEmpty()) {
+                throw new IllegalArgumentException("config " + name + " can be set only on single topics");
+            }
+            // The first synonym overrides the others, and has the unit of the topic config.
+            configs.put(synonyms.getFirst().name(), value);
+        });
+        return Map.copyOf(configs);
+    }
+
     private static String converted(ConfigSynonym synonym, String value) {
         // Kafka would treat an invalid number as 0.
         boolean converts = synonym.converter().equals(ConfigSynonym.HOURS_TO_MILLISECONDS)
@@ -193,7 +192,7 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
         }
         try {
             // Without any default, Kafka would skip the rules for tiered storage.
-            LogConfig.validate(Map.of(), configs, defaults.all.isEmpty() ? configs : defaults.all, false);
+            LogConfig.validate(Map.of(), configs, defaults.cluster.isEmpty() ? configs : defaults.cluster, false);
             return configs.keySet().stream()
                     .filter(INTERNAL::contains)
                     .findFirst()
@@ -256,7 +255,7 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
         if (config == null) {
             var overrides = new Properties();
             overrides.putAll(configs);
-            config = limited(LogConfig.fromProps(now.all, overrides));
+            config = limited(LogConfig.fromProps(now.cluster, overrides));
             if (shared.size() >= SHARED_MAX) {
                 shared.clear();
             }
@@ -281,9 +280,7 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
         var name = key.name;
         var source = configs.containsKey(name)
                 ? ConfigEntry.Source.TOPIC
-                : defaults.cluster.containsKey(name)
-                        ? ConfigEntry.Source.CLUSTER
-                        : nodeDefaults.containsKey(name) ? ConfigEntry.Source.NODE : ConfigEntry.Source.DEFAULT;
+                : defaults.cluster.containsKey(name) ? ConfigEntry.Source.CLUSTER : ConfigEntry.Source.DEFAULT;
         var text = UNUSED.contains(name) && configs.containsKey(name)
                 ? configs.get(name)
                 : ConfigDef.convertToString(values.get(name), key.type);

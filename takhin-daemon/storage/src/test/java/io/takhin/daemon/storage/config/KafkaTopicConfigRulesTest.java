@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.common.model.config.ConfigEntry.Source;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,7 +79,7 @@ class KafkaTopicConfigRulesTest {
         assertEquals("2000", effective.get("max.message.bytes").value());
         assertEquals(Source.TOPIC, effective.get("max.message.bytes").source());
         assertEquals("1000", effective.get("retention.ms").value());
-        assertEquals(Source.NODE, effective.get("retention.ms").source());
+        assertEquals(Source.CLUSTER, effective.get("retention.ms").source());
         assertEquals("10485760", effective.get("segment.index.bytes").value());
         assertEquals(Source.DEFAULT, effective.get("segment.index.bytes").source());
         assertEquals("delete", effective.get("cleanup.policy").value());
@@ -88,7 +89,7 @@ class KafkaTopicConfigRulesTest {
     }
 
     @Test
-    void rejectsInvalidNodeDefaults() {
+    void rejectsInvalidDefaults() {
         // Given
         var wrong = Map.of("retention.ms", "-7");
 
@@ -97,6 +98,30 @@ class KafkaTopicConfigRulesTest {
 
         // Then
         assertTrue(refusal.getMessage().contains("retention.ms"));
+    }
+
+    @Test
+    void storesDefaultsAsBrokerConfigsIfTheyCanBeDefaults() {
+        // Given
+        var defaults = Map.of("retention.ms", "5", "segment.ms", "60000", "cleanup.policy", "compact");
+
+        // When
+        var stored = rules.brokerConfigs(defaults);
+
+        // Then
+        assertEquals("5", stored.get("log.retention.ms"));
+        assertEquals(defaults, rules.topicDefaults(stored));
+        assertThrows(IllegalArgumentException.class, () -> rules.brokerConfigs(Map.of("deletion.protection", "true")));
+    }
+
+    @Test
+    void ignoresTheInitialDefaultsOnceItHasTheMetadata() {
+        // When
+        rules.useDefaultsIn(ClusterControl.NONE);
+
+        // Then
+        assertEquals(604_800_000, rules.logConfig(Map.of()).retentionMs);
+        assertEquals(Map.of("log.retention.ms", "1000"), rules.foundingConfigs());
     }
 
     @Test
