@@ -42,7 +42,6 @@ import io.takhin.daemon.mirror.MirrorPorts;
 import io.takhin.daemon.mirror.Mirrors;
 import io.takhin.daemon.mirror.SourceTokens;
 import io.takhin.daemon.port.Backend;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.MirrorAdmin;
 import io.takhin.daemon.port.ProbeCheck;
@@ -53,6 +52,7 @@ import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.daemon.storage.validate.DecompressedSize;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -362,7 +362,7 @@ final class KafkaServer implements AutoCloseable {
                 "transactions",
                 Problem.TRANSACTION_OVERDUE,
                 new TransactionCheck(
-                        backend, nodes, transactions, both.settler(), this::transactions, ClusterClock.SYSTEM)));
+                        backend, nodes, transactions, both.settler(), this::transactions, InstantSource.system())));
         return checks;
     }
 

@@ -18,7 +18,6 @@ import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.security.SecurityState;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.Metadata;
 import io.takhin.daemon.port.security.AccessControl;
 import io.takhin.daemon.port.security.AnonymousClients;
@@ -82,7 +81,7 @@ final class NodeSecurity implements AutoCloseable {
         var oidc = OidcSettings.of(configuration.oidc());
         this.provider = oidc.isEmpty()
                 ? null
-                : new OidcProvider(oidc.get(), data.resolve(SecurityFiles.PROVIDER_KEYS), ClusterClock.SYSTEM);
+                : new OidcProvider(oidc.get(), data.resolve(SecurityFiles.PROVIDER_KEYS), InstantSource.system());
         this.certificates = certificates;
         this.data = data;
         this.enforced = Marker.at(data.resolve(SecurityFiles.ENFORCED));
@@ -117,7 +116,7 @@ final class NodeSecurity implements AutoCloseable {
                 data,
                 KafkaServer.hosts(configuration.kafka()),
                 configuration.security().certificateValidity(),
-                ClusterClock.SYSTEM);
+                InstantSource.system());
         return new NodeSecurity(configuration, certificates, data);
     }
 
@@ -137,7 +136,7 @@ final class NodeSecurity implements AutoCloseable {
                 new ClusterCa(certificates),
                 anonymous,
                 quotas,
-                ClusterClock.SYSTEM,
+                InstantSource.system(),
                 provider());
     }
 

@@ -25,7 +25,6 @@ import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.metadata.ChroniclePartitionTable;
 import io.takhin.daemon.port.Backend;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.LogStore;
@@ -36,6 +35,7 @@ import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -99,7 +99,7 @@ final class RaftBootstrap implements AutoCloseable {
                 LogOptions.of(configuration, data.resolve("logs"), memory),
                 rules,
                 ChroniclePartitionTable.open(data.resolve("meta")),
-                ClusterClock.SYSTEM);
+                Clock.systemUTC());
         var space = new FreeSpaceGuard(
                 FreeSpace.of(data), configuration.storage().freeSpaceReserve().bytes());
         var capacity = ProcessLimits.partitions(memory);
@@ -108,7 +108,7 @@ final class RaftBootstrap implements AutoCloseable {
                 logs,
                 rules,
                 faults,
-                ClusterClock.SYSTEM,
+                Clock.systemUTC(),
                 self,
                 condition,
                 space,

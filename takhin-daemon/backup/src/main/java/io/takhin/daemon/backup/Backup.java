@@ -11,12 +11,11 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.BlockingCall;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
+import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +90,7 @@ public final class Backup implements AutoCloseable {
         this.logs = new LocalLogs(backend, rules, transactions);
         this.offsets = new ClusterOffsets(backend, peers);
         this.continuous = options.map(
-                        set -> new ContinuousBackup(set, offsets, logs, ClusterClock.SYSTEM, System::nanoTime))
+                        set -> new ContinuousBackup(set, offsets, logs, InstantSource.system(), System::nanoTime))
                 .orElse(null);
         this.guarded = new GuardedBackend(
                 backend,

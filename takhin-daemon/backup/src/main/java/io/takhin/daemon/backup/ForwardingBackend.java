@@ -249,6 +249,11 @@ abstract class ForwardingBackend implements Backend {
     }
 
     @Override
+    public long majorityTimeMs() {
+        return backend.majorityTimeMs();
+    }
+
+    @Override
     public Map<String, CompletableFuture<Outcome<CommandReply>>> commitEmptyEntries(Duration timeout) {
         return backend.commitEmptyEntries(timeout);
     }

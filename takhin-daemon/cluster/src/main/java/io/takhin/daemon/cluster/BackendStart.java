@@ -70,8 +70,7 @@ public final class BackendStart {
             identity.write(options.directory());
         }
         var incarnations = new KnownIncarnations(options.directory(), identity.initialVoters());
-        var registry =
-                new PeerRegistry(identity, options, incarnations, ports.clock().local(), ports.faults());
+        var registry = new PeerRegistry(identity, options, incarnations, ports.clock(), ports.faults());
         try (var peers = new Peers(environment.connect(registry), environment.time())) {
             registry.address().refuseCopy(peers);
         }

@@ -16,12 +16,12 @@ import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.ProducerExpiry;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.ProducerMemory;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.PartitionScans;
 import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.group.ReplicaMaintenance;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +49,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     private final Runnable hosting;
     private final StartupCatchUp catchUp;
     private final FreeSpaceGuard space;
-    private final ClusterClock clock;
+    private final Clock clock;
     private final RetentionLimit retention;
     private final PacedTasks paced;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
@@ -226,11 +226,14 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     }
 
     private boolean mayCompact(PartitionId id) {
+        // Compaction removes tombstones by this node's own clock.
+        if (member.clocks().mayBeAhead()) {
+            return false;
+        }
         return groups.image()
                 .topic(id.topicId())
                 .filter(topic -> id.partition() < topic.partitionCount()
                         && mayDelete(topic.groups().get(id.partition())))
-                .filter(_ -> !clock.mayBeAhead())
                 .isPresent();
     }
 

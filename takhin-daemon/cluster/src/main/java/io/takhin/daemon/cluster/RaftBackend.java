@@ -149,6 +149,7 @@ public final class RaftBackend implements Backend {
                 closed::get,
                 () -> threads.work().execute(groups::endReplay));
         this.member = new MemberTasks(options, ports, ids, groups, registry, peers);
+        groups.clockMayBeBehindIf(member.clocks()::mayBeBehind);
         this.admin = new RaftAdmin(options, ids, groups, peers, member, ports.clock());
         var placement = new TopicPlacement(groups, member.locations(), ports.version());
         this.changes = new MetadataChanges(groups);
@@ -433,6 +434,11 @@ public final class RaftBackend implements Backend {
     @Override
     public boolean isIsolated() {
         return isolation.isIsolated();
+    }
+
+    @Override
+    public long majorityTimeMs() {
+        return member.clocks().majorityMs();
     }
 
     @Override

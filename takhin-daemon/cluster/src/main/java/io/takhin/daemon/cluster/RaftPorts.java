@@ -2,7 +2,6 @@ package io.takhin.daemon.cluster;
 
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.StateLimit;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.NodeCondition;
@@ -11,6 +10,7 @@ import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.daemon.port.metadata.MetadataStore;
+import java.time.Clock;
 import java.util.function.Supplier;
 
 /**
@@ -34,7 +34,7 @@ public record RaftPorts(
         ReplicaStore logs,
         TopicConfigRules rules,
         FaultHandler faults,
-        ClusterClock clock,
+        Clock clock,
         Supplier<ClusterView.Node> self,
         Supplier<NodeCondition> condition,
         FreeSpaceGuard space,

@@ -5,7 +5,6 @@ import io.takhin.common.net.NodeTls;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.HeapMetadataStore;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.NodeCondition;
@@ -146,10 +145,9 @@ final class RaftFixture {
             FaultHandler faults,
             UnaryOperator<ReplicaStore> logs,
             FreeSpaceGuard space,
-            Clock local)
+            Clock clock)
             throws IOException {
         var rules = new KafkaTopicConfigRules(Map.of());
-        var clock = new ClusterClock(local);
         var ports = new RaftPorts(
                 new HeapMetadataStore(),
                 logs.apply(new DiskLogStore(

@@ -4,9 +4,11 @@ import static io.takhin.daemon.cluster.RaftFixture.await;
 import static io.takhin.daemon.port.Records.done;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.Pause;
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.port.ChangeOptions;
@@ -17,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,19 +32,26 @@ class WrongClockIT {
     @Test
     void recordsExpireOnlyByTheClocksOfAMajority(@TempDir Path directory) throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1, RaftFixture.forgetful())) {
-            // Given: a record that a slow leader has stamped
+            // Given
             cluster.holdLeaders();
             var topic = new NewTopic("orders", 1, 3, Map.of("message.timestamp.type", "LogAppendTime"));
             var partition = done(cluster.node(1).createTopic(topic, ChangeOptions.DEFAULT))
                     .partition(0);
             int leader = cluster.leader(partition);
+
+            // When
             cluster.skew(leader, MONTH.negated());
+
+            // Then
             await(
                     "a warning of the slow leader",
                     RaftCluster.AWAIT_TIMEOUT,
                     () -> warning(cluster).equals(List.of(leader)));
-            done(cluster.node(leader)
-                    .append(partition, new AppendRequest(Records.batch("a"), AppendOrigin.CLIENT, true, false)));
+            assertFalse(accepts(cluster, leader, partition));
+
+            // Given a record with the correct time
+            cluster.skew(leader, Duration.ZERO);
+            assertTrue(accepts(cluster, leader, partition));
             var log = cluster.node(leader)
                     .localRaftGroups()
                     .replicas()
@@ -75,38 +83,39 @@ class WrongClockIT {
     }
 
     @Test
-    void anyNodeAcceptsRecordsWithAnAppendTimeButOnlyOnceAMajorityOfClocksAgrees(@TempDir Path directory)
+    void aSlowLeaderRefusesRecordsWithAnAppendTimeEvenIfNoMajorityOfClocksAgrees(@TempDir Path directory)
             throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1)) {
             // Given
+            cluster.holdLeaders();
             var topic = new NewTopic("orders", 1, 3, Map.of("message.timestamp.type", "LogAppendTime"));
             var partition = done(cluster.node(1).createTopic(topic, ChangeOptions.DEFAULT))
                     .partition(0);
-            IntPredicate accepts = id -> cluster.node(id)
-                            .append(partition, new AppendRequest(Records.batch("a"), AppendOrigin.CLIENT, true, false))
-                            .join()
-                    instanceof Outcome.Done<?>;
+            cluster.stop(3);
+            cluster.awaitReady();
+            int leader = cluster.leader(partition);
 
             // When
-            List.of(1, 2, 3).forEach(cluster::stop);
-            cluster.skew(1, MONTH.negated());
-            List.of(1, 2).forEach(cluster::startNode);
-            cluster.awaitReady();
-            await("both warn", RaftCluster.AWAIT_TIMEOUT, () -> warning(cluster).size() == 2);
+            cluster.skew(leader, MONTH.negated());
 
             // Then
-            assertFalse(accepts.test(cluster.leader(partition)));
+            await("both warn", RaftCluster.AWAIT_TIMEOUT, () -> warning(cluster).size() == 2);
+            assertFalse(accepts(cluster, leader, partition));
 
             // When
-            cluster.startNode(3);
-            cluster.awaitReady();
+            cluster.skew(leader, Duration.ZERO);
 
             // Then
             await(
-                    "all accept a record",
+                    "both accept a record",
                     RaftCluster.AWAIT_TIMEOUT,
-                    () -> IntStream.of(1, 2, 3).allMatch(accepts));
+                    () -> IntStream.of(1, 2).allMatch(id -> accepts(cluster, id, partition)));
         }
+    }
+
+    private static boolean accepts(RaftCluster cluster, int nodeId, PartitionId partition) {
+        var request = new AppendRequest(Records.batch("a"), AppendOrigin.CLIENT, true, false);
+        return cluster.node(nodeId).append(partition, request).join() instanceof Outcome.Done<?>;
     }
 
     private static List<Integer> warning(RaftCluster cluster) {

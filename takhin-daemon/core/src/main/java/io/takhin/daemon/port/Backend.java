@@ -37,6 +37,14 @@ public interface Backend extends RecordBatches, Partitions, Metadata, AutoClosea
     }
 
     /**
+     * The latest time that the wall clocks of a majority of the voters have reached, in ms since the epoch; 0 while no
+     * majority answers. On a standalone node, it is the time of the node's own clock. Does not block.
+     */
+    default long majorityTimeMs() {
+        return System.currentTimeMillis();
+    }
+
+    /**
      * Commits and applies an entry that changes nothing in each data group that this node leads. Returns the outcomes
      * by the name of the data group; a standalone node has none.
      */

@@ -29,7 +29,6 @@ import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.ChronicleMetadataStore;
 import io.takhin.daemon.port.Backend;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.NodeCondition;
@@ -186,7 +185,7 @@ public final class KafkaTestNode implements AutoCloseable {
                 new DiskLogStore(StorageOptions.in(data.resolve("logs")), rules),
                 rules,
                 new Loud(),
-                new ClusterClock(Clock.systemUTC()),
+                Clock.systemUTC(),
                 () -> self,
                 () -> NodeCondition.GOOD,
                 new FreeSpaceGuard(() -> Long.MAX_VALUE, 0),

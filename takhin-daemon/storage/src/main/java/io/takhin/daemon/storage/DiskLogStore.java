@@ -137,7 +137,7 @@ public final class DiskLogStore implements ReplicaStore {
                 new LogOpener(time, background),
                 new OpenLogs(sync, synced, () -> openMax.applyAsInt(logs.size()), time),
                 synced,
-                new Trash(options.directory(), KafkaTime.local(time)),
+                new Trash(options.directory(), time),
                 new DamageReports(),
                 new LogHasher(options.decompressedBytesMax(), options.cleanerBufferBytes()),
                 () -> keepsTails,

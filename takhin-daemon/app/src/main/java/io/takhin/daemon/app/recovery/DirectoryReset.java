@@ -17,7 +17,6 @@ import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.PendingRecovery;
 import io.takhin.daemon.cluster.recover.OfflineNode;
 import io.takhin.daemon.cluster.recover.RunningNodes;
-import io.takhin.daemon.cluster.status.MemberClocks;
 import io.takhin.daemon.security.NodeCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +44,6 @@ public final class DirectoryReset {
             "node.json",
             "peers.json",
             "groups.json",
-            MemberClocks.DOUBT_FILE,
             "tls",
             NodeCertificates.REQUIRED,
             SecurityFiles.ENFORCED,

@@ -24,7 +24,6 @@ import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.metadata.HeapMetadataStore;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.IdSource;
@@ -45,7 +44,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -78,7 +80,6 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
 
     private boolean wasMember;
     private Duration skew = Duration.ZERO;
-    private @Nullable ClusterClock clock;
     private @Nullable SimulatedLogs logs;
 
     /** The epoch in the ids of its Raft logs. */
@@ -209,7 +210,6 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
             loop.note("node " + id() + " starts");
             var started = new SimulatedProcess(loop, "node " + id());
             process = started;
-            clock = new ClusterClock(() -> cluster.clock().instant().plus(skew));
             powered = true;
             mount = disk.new Mount(() -> started.pass(loop.between(0, 5)));
             started.start(this::run);
@@ -283,9 +283,9 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
         skew = newSkew;
     }
 
-    /** The clock of its last process. */
-    ClusterClock clock() {
-        return clock;
+    private Clock clock() {
+        InstantSource skewed = () -> cluster.clock().instant().plus(skew);
+        return skewed.withZone(ZoneOffset.UTC);
     }
 
     private RaftPorts ports() {
@@ -296,7 +296,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
                 logs,
                 RULES,
                 this,
-                clock,
+                clock(),
                 this::self,
                 () -> new NodeCondition(serving, faults().stream().toList()),
                 new FreeSpaceGuard(() -> 1L << 50, 0),
@@ -455,11 +455,8 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
     public void restart() {
         cluster.count("restarts for a recovery");
         process.schedule(loop.between(0, 500), () -> {
-            // A real node keeps its process.
-            var kept = clock;
             kill();
             start();
-            clock = kept;
         });
     }
 

@@ -5,32 +5,65 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.config.ConfigLoader;
 import io.takhin.common.config.ConfigSources;
-import io.takhin.daemon.admin.FakeBackend;
-import io.takhin.daemon.port.ClusterClock;
+import io.takhin.common.config.ConsumerGroupsConfig;
+import io.takhin.daemon.kafka.coordinator.MajorityTime;
+import io.takhin.daemon.port.Backend;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class EffectiveConfigsTest {
 
-    @AfterEach
-    void trustTheClock() {
-        ClusterClock.SYSTEM.follow(null);
+    private static final long MONTH_MS = Duration.ofDays(30).toMillis();
+
+    private final ConsumerGroupsConfig settings = ConfigLoader.load(
+                    new ConfigSources(null, true, Map.of("--data-dir", "unused"), Map.of()))
+            .configuration()
+            .groups();
+
+    @Test
+    void offsetsAreKeptLongerByTheTimeThatTheClockIsAhead() {
+        // Given
+        var backend = withMajorityTime(System.currentTimeMillis() - MONTH_MS);
+
+        // When
+        long retentionMs = EffectiveConfigs.of(backend, settings).coordinator().offsetsRetentionMs();
+
+        // Then
+        long extraMs = retentionMs - settings.offsetsRetention().toMillis();
+        assertEquals(30, Math.round((double) extraMs / Duration.ofDays(1).toMillis()));
     }
 
     @Test
-    void offsetsDoNotExpireWhileTheClockIsDisputed() {
+    void offsetsDoNotExpireWhileNoMajorityAnswers() {
         // Given
-        var settings = ConfigLoader.load(new ConfigSources(null, true, Map.of("--data-dir", "unused"), Map.of()))
-                .configuration()
-                .groups();
-        var config = EffectiveConfigs.of(new FakeBackend(), settings).coordinator();
-        assertEquals(settings.offsetsRetention().toMillis(), config.offsetsRetentionMs());
+        var backend = withMajorityTime(0);
 
         // When
-        ClusterClock.SYSTEM.dispute();
+        long retentionMs = EffectiveConfigs.of(backend, settings).coordinator().offsetsRetentionMs();
 
         // Then
-        assertTrue(config.offsetsRetentionMs() > System.currentTimeMillis());
+        assertTrue(retentionMs > System.currentTimeMillis());
+    }
+
+    @Test
+    void aClockThatIsBehindDoesNotShortenTheRetentionOfOffsets() {
+        // Given
+        long majorityMs = System.currentTimeMillis() + MONTH_MS;
+        var backend = withMajorityTime(majorityMs);
+
+        // When
+        long commitMs = MajorityTime.orLater(backend).milliseconds();
+        long retentionMs = EffectiveConfigs.of(backend, settings).coordinator().offsetsRetentionMs();
+
+        // Then
+        assertEquals(majorityMs, commitMs);
+        assertEquals(settings.offsetsRetention().toMillis(), retentionMs);
+    }
+
+    private static Backend withMajorityTime(long timeMs) {
+        return (Backend) Proxy.newProxyInstance(
+                Backend.class.getClassLoader(), new Class<?>[] {Backend.class}, (_, _, _) -> timeMs);
     }
 }

@@ -165,7 +165,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.addresses = new AddressUpdater(groups, monitor, metadata, registry, clock);
         this.own = new OwnStatus(
                 options, ports, groups, registry, lag, lostEntries, addresses, this::condition, () -> placed.get());
-        this.clocks = new MemberClocks(groups.metadata(), monitor, clock, time, options.directory());
+        this.clocks = new MemberClocks(groups.metadata(), monitor, clock, time);
         this.levels = new FeatureLevels(groups, monitor, metadata, ports.version());
         this.formatter = new ClusterFormatter(options, groups, metadata, levels, ports.rules());
     }
@@ -296,7 +296,6 @@ public final class MemberTasks implements TopicChanges.Placement {
     private void pollMembers() {
         applyLag.update();
         clocks.update();
-        clocks.storeDoubt();
         var now = ports.condition().get().with(polledProblems());
         conditionNanos = time.nanoTime();
         condition = now;

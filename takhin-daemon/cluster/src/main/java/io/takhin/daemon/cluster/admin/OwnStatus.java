@@ -67,7 +67,7 @@ record OwnStatus(
                 offline.isEmpty() ? null : offline,
                 groups.producers().usedPercent(),
                 lostEntries.blocked(),
-                ports.clock().local().millis(),
+                ports.clock().millis(),
                 addresses.moved());
     }
 

@@ -19,15 +19,16 @@ import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.memory.ProducerMemory;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 
 /** A data group on this node; appends to its partitions are submitted here. Thread-safe. */
@@ -37,7 +38,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     private static final long SILENT_MS_MAX = 3_000;
 
     private final Proposer proposer;
-    private final ClusterClock clock;
+    private final BooleanSupplier clockMayBeBehind;
     private final LeaderWait leaderWait;
     private final Signals signals;
     private final Replicas replicas;
@@ -54,7 +55,8 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
             RaftNode node,
             Peers peers,
             NodeThreads threads,
-            ClusterClock clock,
+            Clock clock,
+            BooleanSupplier clockMayBeBehind,
             Signals signals,
             Replicas replicas,
             ProducerMemory producers,
@@ -66,7 +68,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         this.producers = producers;
         this.replaced = replaced;
         this.lease = lease;
-        this.clock = clock;
+        this.clockMayBeBehind = clockMayBeBehind;
         this.proposer = new Proposer(
                 name(),
                 this::submit,
@@ -118,12 +120,14 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
 
     /**
      * Proposes validated batches, see {@link Proposer#append}. Refuses those of new producers if there are too many,
-     * and those whose append time may be wrong, which retention could delete at once.
+     * and those whose append time may be too early, which retention could delete at once.
      */
     public CompletableFuture<Outcome<Appended>> append(PartitionId partition, Validated batches) {
-        if (batches.appendTimeMs() >= 0 && clock.isDisputed()) {
+        if (batches.appendTimeMs() >= 0 && clockMayBeBehind.getAsBoolean()) {
             return refused(new Rejection(
-                    Reason.NOT_READY, "the append time is unknown, because no majority of the nodes' clocks agrees"));
+                    Reason.NOT_READY,
+                    "the append time is unknown, because the clock of node " + nodeId()
+                            + " is behind another node's clock; synchronize the clocks"));
         }
         var refusal = batches.origin() == AppendOrigin.CLIENT
                 ? producers.refusal(machine().image(), partition, batches.batches())

@@ -14,13 +14,13 @@ import io.takhin.daemon.core.placement.Voters;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.memory.StateLimit;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.loss.LogIntegrity;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -54,6 +55,7 @@ public final class RaftGroups {
     private final Signals signals;
     private final MetadataLease lease;
     private final Function<RaftGroupReplica<DataGroup>, DataGroupMember> members;
+    private volatile BooleanSupplier clockMayBeBehind = () -> false;
 
     /** Wraps the Raft groups whose replicas run in the node's Raft server. */
     public RaftGroups(
@@ -61,7 +63,7 @@ public final class RaftGroups {
             RaftNode node,
             Peers peers,
             NodeThreads threads,
-            ClusterClock clock,
+            Clock clock,
             StateLimit producerState,
             Duration silenceMax) {
         this.node = node;
@@ -80,6 +82,7 @@ public final class RaftGroups {
                 peers,
                 threads,
                 clock,
+                () -> clockMayBeBehind.getAsBoolean(),
                 replicas.signals(),
                 replicas.replicas(),
                 producers,
@@ -108,6 +111,11 @@ public final class RaftGroups {
                 .flatMap(image -> data(image.group()))
                 .filter(group -> group.isOpen() && group.configuration().nodes().equals(List.of(node.nodeId())))
                 .isEmpty();
+    }
+
+    /** Sets the test for whether this node's clock may be behind, and so must not give records an append time. */
+    public void clockMayBeBehindIf(BooleanSupplier condition) {
+        clockMayBeBehind = condition;
     }
 
     /** Adds a data group that this node has a replica of. */

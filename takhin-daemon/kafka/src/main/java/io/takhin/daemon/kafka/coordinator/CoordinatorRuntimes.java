@@ -1,8 +1,8 @@
 package io.takhin.daemon.kafka.coordinator;
 
-import io.takhin.daemon.protocol.KafkaTime;
 import java.util.concurrent.Executors;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde;
@@ -22,7 +22,7 @@ public final class CoordinatorRuntimes {
                     CoordinatorLoader<CoordinatorRecord> loader,
                     CoordinatorRecordSerde serde) {
         return new CoordinatorRuntime.Builder<S, CoordinatorRecord>()
-                .withTime(KafkaTime.CLUSTER)
+                .withTime(Time.SYSTEM)
                 .withPartitionWriter(logs)
                 .withLoader(loader)
                 .withSerializer(serde)

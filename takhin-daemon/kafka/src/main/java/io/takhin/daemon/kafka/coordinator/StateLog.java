@@ -3,7 +3,6 @@ package io.takhin.daemon.kafka.coordinator;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.Appended;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.log.AppendRequest;
 import java.nio.ByteBuffer;
@@ -125,7 +124,7 @@ final class StateLog {
     /** Appends tombstones for keys that the runtime does not know. Then the state has to be loaded again. */
     void delete(List<ByteBuffer> keys) {
         var tombstones = keys.stream()
-                .map(key -> new SimpleRecord(ClusterClock.SYSTEM.millis(), Utils.toArray(key), null))
+                .map(key -> new SimpleRecord(System.currentTimeMillis(), Utils.toArray(key), null))
                 .toArray(SimpleRecord[]::new);
         var batch = MemoryRecords.withRecords(Compression.NONE, tombstones);
         var _ = backend.append(partition, AppendRequest.fromCoordinator(batch.buffer()))

@@ -3,7 +3,6 @@ package io.takhin.daemon.kafka.coordinator;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.kafka.coordinator.ClientAllowances.Client;
 import io.takhin.daemon.memory.StateLimit;
-import io.takhin.daemon.port.ClusterClock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -177,7 +176,7 @@ public final class StateSizes {
 
     /** How long unused state is kept now, see {@link StateLimit#slidingExpiry}. */
     public Duration expiry(Duration usual) {
-        return ClusterClock.SYSTEM.retention(limit.slidingExpiry(usual));
+        return limit.slidingExpiry(usual);
     }
 
     /** Whether the state is so large that even requests that usually replace state are refused. */

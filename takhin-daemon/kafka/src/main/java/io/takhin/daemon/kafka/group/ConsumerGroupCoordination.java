@@ -6,6 +6,7 @@ import io.takhin.daemon.kafka.coordinator.CoordinatorTimer;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
 import io.takhin.daemon.kafka.coordinator.ImageFeed;
 import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
+import io.takhin.daemon.kafka.coordinator.MajorityTime;
 import io.takhin.daemon.kafka.coordinator.MissedDeletions;
 import io.takhin.daemon.kafka.coordinator.PartitionLoads;
 import io.takhin.daemon.kafka.coordinator.StateLoader;
@@ -16,7 +17,6 @@ import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import io.takhin.daemon.port.security.AccessControl;
-import io.takhin.daemon.protocol.KafkaTime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -171,7 +171,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
         return new GroupCoordinatorService.Builder(backend.cluster().nodeId(), settings.coordinator())
                 .withWriter(logs)
                 .withLoader(new MissedDeletions<>(loader, backend, new ConsumedTopics(), this::runtime))
-                .withTime(KafkaTime.CLUSTER)
+                .withTime(MajorityTime.orLater(backend))
                 .withTimer(new CoordinatorTimer("takhin-group-"))
                 .withCoordinatorRuntimeMetrics(
                         new CoordinatorRuntimeMetricsImpl(new Metrics(), "group-coordinator-metrics", true))

@@ -3,7 +3,8 @@ package io.takhin.daemon.kafka.group;
 import io.takhin.common.config.ConsumerGroupsConfig;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.kafka.coordinator.BatchBufferSize;
-import io.takhin.daemon.port.ClusterClock;
+import io.takhin.daemon.kafka.coordinator.MajorityTime;
+import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterState;
 import java.time.Duration;
 import java.util.HashMap;
@@ -49,7 +50,7 @@ public final class EffectiveConfigs extends GroupConfigManager {
     }
 
     /** Follows the metadata of a node with these settings. */
-    public static EffectiveConfigs of(ClusterState backend, ConsumerGroupsConfig settings) {
+    public static EffectiveConfigs of(Backend backend, ConsumerGroupsConfig settings) {
         var all = CoordinatorConfigs.of(settings);
         var coordinator =
                 new GroupCoordinatorConfig(new AbstractConfig(GroupCoordinatorConfig.CONFIG_DEF, all, false)) {
@@ -61,8 +62,7 @@ public final class EffectiveConfigs extends GroupConfigManager {
 
                     @Override
                     public long offsetsRetentionMs() {
-                        return ClusterClock.SYSTEM
-                                .retention(Duration.ofMillis(super.offsetsRetentionMs()))
+                        return MajorityTime.retention(backend, Duration.ofMillis(super.offsetsRetentionMs()))
                                 .toMillis();
                     }
                 };

@@ -1,6 +1,5 @@
 package io.takhin.daemon.kafka.net;
 
-import io.takhin.daemon.protocol.KafkaTime;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,6 +23,7 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCache;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /** Kafka's channels with SASL, whose logins do not block the network thread: see {@link SaslLogin}. */
@@ -53,7 +53,7 @@ final class SaslChannels extends SaslChannelBuilder {
                 new DelegationTokenCache(ScramMechanism.mechanismNames()),
                 // Clients that log in need no certificate.
                 "none",
-                KafkaTime.CLUSTER,
+                Time.SYSTEM,
                 new LogContext(),
                 versions);
         this.protocol = security.protocol();
@@ -110,7 +110,7 @@ final class SaslChannels extends SaslChannelBuilder {
                 new SaslTransport(transport, id, loginBytesMax, login::check),
                 reauthenticationMs,
                 metadata,
-                KafkaTime.CLUSTER,
+                Time.SYSTEM,
                 versions) {
 
             @Override

@@ -3,7 +3,6 @@ package io.takhin.daemon.kafka.net;
 import io.takhin.daemon.core.security.AccessToken;
 import io.takhin.daemon.core.security.SecurityState;
 import io.takhin.daemon.kafka.api.ProbeIdentity;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.security.AuditTrail;
 import io.takhin.daemon.port.security.IdentityProvider;
 import io.takhin.daemon.port.security.PasswordLogins;
@@ -101,7 +100,7 @@ public final class SaslUsers {
 
     /** The stored state of a bearer token; empty if it is invalid or expired. */
     Optional<AccessToken> token(String text) {
-        long nowMs = ClusterClock.SYSTEM.millis();
+        long nowMs = System.currentTimeMillis();
         if (isOfProbe(text)) {
             return Optional.of(new AccessToken(ProbeIdentity.USER, "", nowMs, nowMs + PROBE_SESSION_MS));
         }

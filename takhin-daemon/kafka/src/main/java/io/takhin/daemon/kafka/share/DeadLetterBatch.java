@@ -1,7 +1,6 @@
 package io.takhin.daemon.kafka.share;
 
 import io.takhin.common.record.BatchFormat;
-import io.takhin.daemon.port.ClusterClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,7 +22,7 @@ final class DeadLetterBatch {
     private static final int INITIAL_BYTES = 4096;
 
     private final int bytesMax;
-    private final long nowMs = ClusterClock.SYSTEM.millis();
+    private final long nowMs = System.currentTimeMillis();
     private final MemoryRecordsBuilder builder =
             MemoryRecords.builder(ByteBuffer.allocate(INITIAL_BYTES), Compression.NONE, TimestampType.CREATE_TIME, 0);
 

@@ -5,7 +5,6 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.kafka.api.TopicIds;
 import io.takhin.daemon.kafka.coordinator.RejectionErrors;
 import io.takhin.daemon.kafka.coordinator.StateLogs.Writer;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.log.ActiveProducer;
@@ -145,7 +144,7 @@ public final class LocalMarkers implements TxnMarkers {
     private CompletableFuture<Errors> toLog(TopicPartition name, PartitionId partition, TxnMarker marker) {
         var type = marker.result() == TransactionResult.COMMIT ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
         var batch = MemoryRecords.withEndTransactionMarker(
-                ClusterClock.SYSTEM.millis(),
+                System.currentTimeMillis(),
                 marker.producer().producerId(),
                 marker.producer().epoch(),
                 new EndTransactionMarker(type, marker.coordinatorEpoch()));

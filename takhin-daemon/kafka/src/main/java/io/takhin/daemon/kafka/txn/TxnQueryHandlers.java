@@ -4,7 +4,6 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.memory.ClientPattern;
-import io.takhin.daemon.port.ClusterClock;
 import io.takhin.daemon.port.Futures;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +77,7 @@ record TxnQueryHandlers(TxnCoordinator coordinator) {
         } catch (PatternSyntaxException e) {
             return Reply.now(request.getErrorResponse(0, Errors.INVALID_REGULAR_EXPRESSION.exception(e.getMessage())));
         }
-        long nowMs = ClusterClock.SYSTEM.millis();
+        long nowMs = System.currentTimeMillis();
         return coordinator
                 .list()
                 .thenApply(all -> new ListTransactionsResponseData()

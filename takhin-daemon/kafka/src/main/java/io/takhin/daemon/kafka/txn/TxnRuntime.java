@@ -4,13 +4,13 @@ import io.takhin.daemon.kafka.coordinator.CoordinatorRuntimes;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTimer;
 import io.takhin.daemon.kafka.coordinator.CoordinatorTopic;
 import io.takhin.daemon.kafka.coordinator.LeadershipWatcher;
+import io.takhin.daemon.kafka.coordinator.MajorityTime;
 import io.takhin.daemon.kafka.coordinator.PartitionLoads;
 import io.takhin.daemon.kafka.coordinator.StateLoader;
 import io.takhin.daemon.kafka.coordinator.StateLogs;
 import io.takhin.daemon.kafka.coordinator.StateSizes;
 import io.takhin.daemon.memory.StateLimit;
 import io.takhin.daemon.port.Backend;
-import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.RecordBatches;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.util.Map;
@@ -104,7 +104,7 @@ final class TxnRuntime implements LeadershipWatcher.Shards {
     }
 
     private CoordinatorRuntime<TxnShard, CoordinatorRecord> runtime(
-            Partitions backend, RecordBatches records, TxnSettings settings, StateLogs logs, PartitionLoads loads) {
+            Backend backend, RecordBatches records, TxnSettings settings, StateLogs logs, PartitionLoads loads) {
         var serde = new TransactionCoordinatorRecordSerde();
         var log = new LogContext("[transactions of node " + backend.cluster().nodeId() + "] ");
         var metrics = new CoordinatorRuntimeMetricsImpl(new Metrics(), "transaction-coordinator-metrics", false);
@@ -114,8 +114,10 @@ final class TxnRuntime implements LeadershipWatcher.Shards {
                 .withLogContext(log)
                 .withEventProcessor(new MultiThreadedEventProcessor(
                         log, THREADS + "worker-", settings.threads(), Time.SYSTEM, metrics, new Events()))
-                .withCoordinatorShardBuilderSupplier(() ->
-                        new TxnShardBuilder(settings, sizes::expiry, (shard, txn) -> prepared.markersDue(shard, txn)))
+                .withCoordinatorShardBuilderSupplier(() -> new TxnShardBuilder(
+                        settings,
+                        usual -> MajorityTime.retention(backend, sizes.expiry(usual)),
+                        (shard, txn) -> prepared.markersDue(shard, txn)))
                 .withWriteTimeout(settings.appendTimeout())
                 .withCoordinatorRuntimeMetrics(metrics)
                 .withCoordinatorMetrics(new NoShardMetrics())
