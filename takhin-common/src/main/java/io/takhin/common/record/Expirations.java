@@ -15,10 +15,8 @@ public record Expirations(long endOffset, long hash) {
     /** The expirations of a log that lacks no tombstone or marker, such as the Raft log. */
     public static final Expirations NONE = new Expirations(0, 0);
 
-    /** Returns the expirations of batches of unknown origin, which match those of no other source. */
-    public static Expirations unknown(int source) {
-        return new Expirations(Long.MAX_VALUE, source);
-    }
+    /** The expirations of batches of unknown origin, which match those of no log. */
+    public static final Expirations UNKNOWN = new Expirations(Long.MAX_VALUE, 0);
 
     /** Returns the expiration of the single tombstone or marker at an offset. */
     public static Expirations at(long offset) {

@@ -44,7 +44,7 @@ final class PartitionCopy {
     /** The data group in which this writer has begun the copy or verified that the log continues it, if any. */
     private int verifiedGroup = UNVERIFIED;
 
-    private Expirations expirations = Expirations.unknown(0);
+    private Expirations expirations = Expirations.UNKNOWN;
 
     /**
      * Whether the copy has not been valid for any cut since it was begun. Only then does it keep the log's tombstones
@@ -193,7 +193,7 @@ final class PartitionCopy {
             return;
         }
         // A read without gaps is complete, even if tombstones or markers have expired after it.
-        expirations = joined.orElse(Expirations.unknown(0));
+        expirations = joined.orElse(Expirations.UNKNOWN);
         unproven |= !continues && stored.end() > stored.start();
         verifiedGroup = target.dataGroup();
         holes |= result.holes();

@@ -132,6 +132,8 @@ final class MixedReplicas {
                 hasAllSegments &= replica.damage().endsWith("manifest") || !replica.equals(chosen);
             }
         }
+        // An outdated manifest names files that a compaction has replaced since, and their offsets count as lost.
+        hasAllSegments &= !Files.exists(chosen.manifest) || Files.size(chosen.manifest) == 0;
         if (isWrecked) {
             chosen.wreck();
         }

@@ -28,6 +28,11 @@ final class RandomBatches {
         this.keys = random.nextInt(2, 40);
     }
 
+    /** Whether the offsets of the batches may leave gaps. */
+    boolean hasGaps() {
+        return hasGaps;
+    }
+
     ModelBatch next(long endOffset, long nowMs) {
         epoch += hasElections && random.nextInt(8) == 0 ? random.nextInt(1, 3) : 0;
         long offset = endOffset + (hasGaps && random.nextInt(6) == 0 ? random.nextInt(5) : 0);

@@ -26,10 +26,10 @@ record SalvageOracle(ReplicaLog log, ModelLog model, List<LogLoss> losses) {
     /**
      * Returns the model of what is left.
      *
-     * @param hasForeignBatches whether the files may have had valid batches that the model does not have
+     * @param mayMislead whether a valid prefix, which no manifest confirms, may differ from the model
      * @param trimmedOffset the records before it may be gone, because of a trim that a crash has interrupted
      */
-    ModelLog check(boolean hasForeignBatches, long trimmedOffset) throws IOException {
+    ModelLog check(boolean mayMislead, long trimmedOffset) throws IOException {
         long start = log.startOffset();
         long end = log.endOffset();
         var found = read(log);
@@ -38,8 +38,8 @@ record SalvageOracle(ReplicaLog log, ModelLog model, List<LogLoss> losses) {
                 .toList();
         long unverified = losses.stream().mapToLong(LogLoss::unverifiedOffsets).sum();
         assertTrue(
-                wrong.size() <= (hasForeignBatches ? unverified : 0), () -> "a salvage has added " + wrong.getFirst());
-        if (!hasForeignBatches || unverified == 0) {
+                wrong.size() <= (mayMislead ? unverified : 0), () -> "a salvage has added " + wrong.getFirst());
+        if (!mayMislead || unverified == 0) {
             model.items(Math.clamp(trimmedOffset, start, end), end).forEach(item -> checkRecord(item, found));
         }
         return found;

@@ -122,6 +122,10 @@ final class SimulatedPartition {
         return faults.contains(FileFaults.Kind.SWAPPED) || faults.contains(FileFaults.Kind.OUTDATED);
     }
 
+    private boolean mayHaveGaps() {
+        return log().isCompacted() || batches.hasGaps() || salvaged;
+    }
+
     void report(IOException damage) {
         if (faults.isEmpty()) {
             throw new AssertionError("damage without a fault: " + damage.getMessage(), damage);
@@ -345,12 +349,16 @@ final class SimulatedPartition {
         assertEquals(losses.getLast(), node.store().salvage(topic, id, offsets(), peers, false), "the dry run");
         checkOffsets();
         var oracle = new SalvageOracle(log(), model, losses);
-        model = oracle.check(hasForeignBatches(), trimmedMax);
+        // A valid prefix can't show a file from elsewhere, or an offset that has changed within a gap.
+        boolean mayMislead = hasForeignBatches() || (!onlyManifest && mayHaveGaps());
+        model = oracle.check(mayMislead, trimmedMax);
         if (losses.size() == 1 && !hasForeignBatches()) {
-            if (onlyManifest) {
+            if (onlyManifest && !mayHaveGaps() && trimmedMax <= startOffset) {
                 oracle.checkNoRecordLost(trimmedMax);
             }
-            oracle.checkOtherReplica(topic, model);
+            if (!mayMislead || losses.getLast().unverifiedOffsets() == 0) {
+                oracle.checkOtherReplica(topic, model);
+            }
         }
         losses.clear();
         salvaged = true;

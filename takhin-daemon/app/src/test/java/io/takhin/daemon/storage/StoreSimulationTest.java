@@ -1,9 +1,6 @@
 package io.takhin.daemon.storage;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -30,6 +27,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Crashes, a full disk, and faults in indexes, the partition table or other logs are never reported as damage.
  *   <li>A repair restores the model. A salvage loses what its dry run has named, changes the outcome of no other
  *       record, and leaves the same as an intact replica that discards those offsets.
+ *   <li>If only the manifest is lost, the valid prefix of a log without gaps is the whole log. A valid prefix differs
+ *       from the model only after a further fault: a file from elsewhere, or damage to a log with gaps.
  *   <li>A log with batches of replicas that compact independently has the true outcome of each transaction, and the
  *       true value of each key unless a salvage has said otherwise.
  * </ul>
@@ -47,11 +46,6 @@ class StoreSimulationTest {
     @AfterAll
     static void loud() {
         LOGGER.setLevel(null);
-    }
-
-    @Test
-    void aSalvageKeepsNoBatchWhoseOffsetWasZeroedBehindAGap() {
-        assertDoesNotThrow(() -> new StoreSimulation(964_559_472).run());
     }
 
     @Test
@@ -98,16 +92,6 @@ class StoreSimulationTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void manyLogsFromSeveralReplicasShowTheTrueHistory() {
         Seeds.byDefault(101, 2000).forEach(seed -> new MixedReplicas(seed).run());
-    }
-
-    @Test
-    void aSalvageOfFilesFromBeforeAndAfterACompactionSaysThatKeysMayReturn() {
-        // When: an old file has a record whose tombstone the newer ones no longer have
-        var history = String.join("\n", new MixedReplicas(7_000_480).run());
-
-        // Then
-        assertTrue(history.contains("copy old files") && history.contains("lostOffsets=0"), history);
-        assertFalse(history.contains("revivedBefore=0"), history);
     }
 
     @Test

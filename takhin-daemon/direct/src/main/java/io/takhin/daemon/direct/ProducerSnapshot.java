@@ -173,24 +173,10 @@ public record ProducerSnapshot(Path file) {
                 result.records().read(bytes, 0);
                 next = pass(bytes.clear().limit(BatchHeader.endOfWhole(bytes)), next, log.endOffset(), batches);
             } else {
-                next = replayDamaged(logs, log, next, batches);
+                // The replay continues with the first intact batch after the damage.
+                next = pass(logs.validBatches(log.id(), next, 0).bytes(), next, log.endOffset(), batches);
             }
         }
-    }
-
-    /**
-     * Passes to the consumer the batches of a damaged range that a salvage may keep, and the first verified batch after
-     * the range. Returns the next offset.
-     */
-    private static long replayDamaged(
-            ReplicaStore logs, ReplicaLog log, long from, ObjLongConsumer<BatchHeader> batches) throws IOException {
-        var verified = logs.validBatches(log.id(), from, 0).bytes();
-        long end = verified.hasRemaining() ? verified.getLong(0) : log.endOffset();
-        for (long next = from, before = -1; before < next && next < end; ) {
-            before = next;
-            next = pass(logs.unverifiedBatches(log.id(), next, READ_BYTES), next, end, batches);
-        }
-        return pass(verified, end, log.endOffset(), batches);
     }
 
     /** Passes the batches that end between two offsets, and returns the offset after the last one. */

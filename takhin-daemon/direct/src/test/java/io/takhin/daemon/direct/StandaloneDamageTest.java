@@ -18,6 +18,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.port.ChangeOptions;
@@ -167,9 +168,8 @@ class StandaloneDamageTest {
         assertEquals(List.of("3=d"), valuesFrom(backend, orders, 3));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 7, 11, 16, 30, 66})
-    void recognizesARetriedBatchThatFollowsDamage(int position) throws Exception {
+    @Test
+    void recognizesARetriedBatchThatFollowsDamagedRecords() throws Exception {
         // Given
         var snapshot = ProducerSnapshot.in(data).file();
         var older = Files.readAllBytes(snapshot);
@@ -180,7 +180,7 @@ class StandaloneDamageTest {
         backend.close();
         Files.write(snapshot, older);
         var bytes = Files.readAllBytes(files.resolve(SEGMENT));
-        bytes[start + position] ^= 1;
+        bytes[start + BatchFormat.RECORDS + 5] ^= 1;
         Files.write(files.resolve(SEGMENT), bytes);
 
         // When

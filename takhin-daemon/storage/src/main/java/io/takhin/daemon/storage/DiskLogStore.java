@@ -478,12 +478,6 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public ByteBuffer unverifiedBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
-        var slot = logs.get(partition);
-        return slot == null ? ByteBuffer.allocate(0) : new LogRepairs(slot).unverifiedBatches(offset, bytesMax);
-    }
-
-    @Override
     public void onDamage(DamageHandler handler) {
         parts.damage().onDamage(handler);
     }

@@ -10,9 +10,7 @@ import io.takhin.daemon.storage.log.Manifest;
 import io.takhin.daemon.storage.repair.IntactBatches;
 import io.takhin.daemon.storage.repair.LogRebuild;
 import io.takhin.daemon.storage.repair.RebuildTarget;
-import io.takhin.daemon.storage.repair.UnverifiedBatches;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.OptionalInt;
@@ -76,10 +74,5 @@ record LogRepairs(LogSlot slot) {
     CopiedBatches validBatches(long offset, int bytesMax) throws IOException {
         return slot.examine(
                 (files, manifest) -> IntactBatches.read(files, manifest.orElse(Manifest.EMPTY), offset, bytesMax));
-    }
-
-    ByteBuffer unverifiedBatches(long offset, int bytesMax) throws IOException {
-        return slot.examine(
-                (files, manifest) -> UnverifiedBatches.read(files, manifest.orElse(Manifest.EMPTY), offset, bytesMax));
     }
 }

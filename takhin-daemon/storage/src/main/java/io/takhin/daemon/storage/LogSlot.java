@@ -9,7 +9,7 @@ import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.LogOpener;
 import io.takhin.daemon.storage.log.Manifest;
-import io.takhin.daemon.storage.repair.UnverifiedBatches;
+import io.takhin.daemon.storage.repair.ValidPrefix;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
@@ -243,7 +243,7 @@ final class LogSlot implements OpenLogs.Owner {
     private void includeUnflushed() {
         try {
             long end = examine((files, manifest) ->
-                    UnverifiedBatches.endAfter(files, manifest.orElse(Manifest.EMPTY), offsets.endOffset()));
+                    ValidPrefix.endAfter(files, manifest.orElse(Manifest.EMPTY), offsets.endOffset()));
             if (end > offsets.endOffset()) {
                 // Clients learn this end offset, so it must not decrease at the next start.
                 store.files(topic, id).syncSegments();

@@ -6,11 +6,13 @@ import static io.takhin.daemon.storage.TestStore.batchAt;
 import static io.takhin.daemon.storage.TestStore.flip;
 import static io.takhin.daemon.storage.TestStore.rejection;
 import static io.takhin.daemon.storage.TestStore.valuesFrom;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.file.DurableFiles;
+import io.takhin.common.record.BatchFormat;
 import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
@@ -26,6 +28,7 @@ import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.segment.SegmentName;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -225,8 +228,92 @@ class LogDamageTest {
     }
 
     @Test
-    void aManifestFromBeforeACompactionCostsNoRecord() throws Exception {
+    void aSalvageWithoutAManifestServesTheValidPrefixAndKeepsTheOtherFiles() throws Exception {
+        // Given: the second batch is damaged, and the later files are intact
+        store.stop();
+        var segments = store.segments(topic);
+        flip(segments.getFirst(), batch("value0").limit() + BatchFormat.RECORDS + 5);
+        var last = Files.readAllBytes(segments.getLast());
+        flip(store.directory(topic).resolve("manifest"), 0);
+        store.reopen();
+
+        // When
+        var loss = salvage(topic, BATCHES);
+
+        // Then
+        assertEquals(new LogLoss(BATCHES - 1, List.of(new OffsetRange(1, BATCHES)), 1, 0, 0), loss);
+        assertEquals(written.subList(0, 1), everything());
+        try (var trash = Files.list(store.directory.resolve(".trash"))) {
+            var kept = trash.filter(file ->
+                            file.toString().contains("stray-" + segments.getLast().getFileName()))
+                    .findFirst()
+                    .orElseThrow();
+            assertArrayEquals(last, Files.readAllBytes(kept));
+        }
+        store.close();
+    }
+
+    @Test
+    void aSalvageWithoutAManifestTakesNoRaisedOffsetForAGap() throws Exception {
+        // Given: the last batch of the first file has the highest offset of the log
+        store.stop();
+        var segments = store.segments(topic);
+        int last = (int) SegmentName.of(segments.get(1)).orElseThrow().baseOffset() - 1;
+        var bytes = ByteBuffer.wrap(Files.readAllBytes(segments.getFirst()));
+        Files.write(
+                segments.getFirst(),
+                bytes.putLong(last * batch("value0").limit(), BATCHES - 1).array());
+        flip(store.directory(topic).resolve("manifest"), 0);
+        store.reopen();
+
+        // When
+        var loss = salvage(topic, BATCHES);
+
+        // Then
+        assertEquals(List.of(new OffsetRange(last, BATCHES)), loss.lost());
+        assertEquals(written.subList(0, last), everything());
+        store.close();
+    }
+
+    @Test
+    void aSalvageWithoutAManifestKeepsAnIntactCompactedLog() throws Exception {
         // Given
+        var compacted = compactedLog();
+        var values = valuesFrom(store.log(compacted), 0);
+        store.stop();
+        Files.delete(store.directory(compacted).resolve("manifest"));
+        store.reopen();
+
+        // When
+        var loss = salvage(compacted, 30);
+
+        // Then
+        assertEquals(new LogLoss(0, List.of(), 30, 0, 0), loss);
+        assertEquals(values, valuesFrom(store.log(compacted), 0));
+        store.close();
+    }
+
+    @Test
+    void aSalvageKeepsNoBatchWhoseOffsetWasZeroedAfterAGap() throws Exception {
+        // Given
+        var compacted = compactedLog();
+        var values = valuesFrom(store.log(compacted), 0);
+        store.stop();
+        var first = store.segments(compacted).getFirst();
+        Files.write(first, new byte[Long.BYTES], StandardOpenOption.WRITE);
+        store.reopen();
+
+        // When
+        var loss = salvage(compacted, 30);
+
+        // Then
+        assertEquals(0, loss.lost().getFirst().startOffset());
+        assertTrue(values.containsAll(valuesFrom(store.log(compacted), 0)));
+        store.close();
+    }
+
+    /** A log with the offsets 0 to 29, from which a compaction has removed most of the even ones. */
+    private TopicState compactedLog() throws IOException {
         var compacted = store.create(
                 "c",
                 1,
@@ -237,26 +324,15 @@ class LogDamageTest {
                         "0.01",
                         "internal.segment.bytes",
                         "400"));
-        var manifest = store.directory(compacted).resolve("manifest");
-        var versions = new ArrayList<byte[]>();
         for (int n = 0; n < 30; n++) {
-            TestStore.append(store.log(compacted), TestStore.keyed(1, n % 2 == 0 ? "key" + n : "same", "value"));
-            if (n % 15 == 14) {
-                store.store().maintenance().compact();
-                versions.add(Files.readAllBytes(manifest));
-            }
+            append(store.log(compacted), TestStore.keyed(1, n % 2 == 0 ? "same" : "key" + n, "value"));
         }
-        var values = TestStore.valuesFrom(store.log(compacted), 0);
-        store.stop();
-        Files.write(manifest, versions.getFirst());
-        store.reopen();
+        store.store().maintenance().compact();
+        return compacted;
+    }
 
-        // When
-        var loss = store.store().salvage(compacted, compacted.partition(0), new OffsetRange(0, 30), List.of(), false);
-
-        // Then
-        assertEquals(0, loss.lostOffsets());
-        assertEquals(values, TestStore.valuesFrom(store.log(compacted), 0));
+    private LogLoss salvage(TopicState damaged, long endOffset) throws IOException {
+        return store.store().salvage(damaged, damaged.partition(0), new OffsetRange(0, endOffset), List.of(), false);
     }
 
     @Test

@@ -204,22 +204,12 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
 
     /** The valid batches of a replica that may be damaged. */
     ReplicaStore.Batches validRecords() {
-        return new ReplicaStore.Batches() {
-            @Override
-            public CopiedBatches from(long offset) throws IOException {
-                return validChunk(offset, false);
-            }
-
-            @Override
-            public ByteBuffer unverifiedFrom(long offset) throws IOException {
-                return validChunk(offset, true).bytes();
-            }
-        };
+        return this::validChunk;
     }
 
-    private CopiedBatches validChunk(long from, boolean unverified) throws IOException {
-        IntFunction<ReplicaQuery> request = position ->
-                new ReplicaQuery.ValidRecords(partition.topicId(), partition.partition(), from, unverified, position);
+    private CopiedBatches validChunk(long from) throws IOException {
+        IntFunction<ReplicaQuery> request =
+                position -> new ReplicaQuery.ValidRecords(partition.topicId(), partition.partition(), from, position);
         return completed(chunk(request.apply(0), from), request);
     }
 
@@ -280,10 +270,8 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
             if (query instanceof ReplicaQuery.Records(var id, var number, var offset, var bytesMax)) {
                 return records(online(new PartitionId(id, number)), offset, Math.min(bytesMax, CHUNK_BYTES));
             }
-            if (query
-                    instanceof
-                    ReplicaQuery.ValidRecords(var id, var number, var offset, var unverified, var position)) {
-                return validRecords(new ReplicaQuery.ValidRecords(id, number, offset, unverified, 0), position);
+            if (query instanceof ReplicaQuery.ValidRecords(var id, var number, var offset, var position)) {
+                return validRecords(new ReplicaQuery.ValidRecords(id, number, offset, 0), position);
             }
             if (query instanceof ReplicaQuery.BatchPart(var id, var number, var offset, var position)) {
                 return LargeBatch.part(read(online(new PartitionId(id, number)), offset, 1), position);
@@ -296,11 +284,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
             var found = kept == null ? null : kept.get();
             if (found == null) {
                 var partition = new PartitionId(first.id(), first.partition());
-                found = first.unverified()
-                        ? new CopiedBatches(
-                                replicas.store().unverifiedBatches(partition, first.offset(), CHUNK_BYTES),
-                                Expirations.unknown(0))
-                        : replicas.store().validBatches(partition, first.offset(), CHUNK_BYTES);
+                found = replicas.store().validBatches(partition, first.offset(), CHUNK_BYTES);
             }
             var part = LargeBatch.part(found.bytes(), position);
             if (position + part.remaining() < found.bytes().limit()) {

@@ -89,12 +89,10 @@ public sealed interface ReplicaQuery {
     record Records(TopicId id, int partition, long offset, int bytesMax) implements ReplicaQuery {}
 
     /**
-     * Requests the first valid batches that end after an offset, from the files of a replica that may be offline. With
-     * {@code unverified}, their own CRC suffices. A {@code position} after 0 requests a further part of a
-     * {@link LargeBatch}.
+     * Requests the first valid batches that end after an offset, from the files of a replica that may be offline. A
+     * {@code position} after 0 requests a further part of a {@link LargeBatch}.
      */
-    record ValidRecords(TopicId id, int partition, long offset, boolean unverified, int position)
-            implements ReplicaQuery {}
+    record ValidRecords(TopicId id, int partition, long offset, int position) implements ReplicaQuery {}
 
     /**
      * Requests a {@link SalvageResult}. The sender repeats it while that is pending.

@@ -733,9 +733,7 @@ class ReplicaRecoveryTest {
                 node.append(BROKEN, Records.batchAt(5, "record " + (10 + n)));
             }
             node.writeSnapshot();
-            try (var file = FileChannel.open(segment(name), StandardOpenOption.WRITE)) {
-                file.write(ByteBuffer.wrap(new byte[30]), file.size() / 20 * offset);
-            }
+            flip(name, offset);
             node.append(BROKEN, Records.batchAt(5, "newest"));
             node.replicas.offline().damaged(BROKEN, new IOException("a batch is damaged"));
             all.add(node);
@@ -916,7 +914,6 @@ class ReplicaRecoveryTest {
 
         // Then
         assertEquals(batch.remaining(), batches.from(0).bytes().remaining());
-        assertEquals(batch.remaining(), batches.unverifiedFrom(0).remaining());
     }
 
     @Test

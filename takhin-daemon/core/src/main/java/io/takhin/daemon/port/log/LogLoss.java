@@ -10,8 +10,8 @@ import java.util.List;
  * @param lostOffsets the number of offsets that are discarded; in a compacted log, not all of them had a record
  * @param lost those offsets in ascending order, in at most {@link #RANGES_MAX} ranges; the last range spans all further
  *     lost offsets
- * @param unverifiedOffsets the number of offsets whose batches are kept because of their own CRC, although no manifest
- *     confirms that they belong there
+ * @param unverifiedOffsets the number of offsets that are kept as part of a valid prefix, although no manifest confirms
+ *     their batches
  * @param lostTransactions the number of transactions whose records are discarded because their outcome is lost
  * @param revivedBefore keys that were deleted before this offset may have a value again, see {@link Expirations}; 0 if
  *     none

@@ -85,11 +85,6 @@ public interface ReplicaStore extends LogStore {
     interface Batches {
         /** Returns complete batches, starting with the first batch that ends after this offset. */
         CopiedBatches from(long offset) throws IOException;
-
-        /** Like {@code from}, but includes the {@link ReplicaStore#unverifiedBatches}, which only a salvage uses. */
-        default ByteBuffer unverifiedFrom(long offset) throws IOException {
-            return ByteBuffer.allocate(0);
-        }
     }
 
     /**
@@ -146,11 +141,6 @@ public interface ReplicaStore extends LogStore {
      */
     default CopiedBatches validBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
         return new CopiedBatches(ByteBuffer.allocate(0), Expirations.NONE);
-    }
-
-    /** Like {@link #validBatches}, but also with batches that only their own CRC confirms, and not the manifest. */
-    default ByteBuffer unverifiedBatches(PartitionId partition, long offset, int bytesMax) throws IOException {
-        return ByteBuffer.allocate(0);
     }
 
     /** Handles damage that a read or a background check has found. */

@@ -96,6 +96,28 @@ public final class LogFiles {
         }
     }
 
+    /** Fails if this process may not use a file of the log, because the file's records would wrongly look lost. */
+    public void requireAccess() throws IOException {
+        requireAccess(Objects.requireNonNull(directory().getParent()));
+        requireAccess(directory());
+        if (Files.isDirectory(directory())) {
+            try (var entries = Files.newDirectoryStream(directory())) {
+                for (var entry : entries) {
+                    requireAccess(entry);
+                }
+            }
+        }
+    }
+
+    private static void requireAccess(Path path) throws IOException {
+        if (Files.exists(path)
+                && !(Files.isReadable(path)
+                        && Files.isWritable(path)
+                        && (!Files.isDirectory(path) || Files.isExecutable(path)))) {
+            throw new IOException("permission denied for " + path + ": let the node's user read and write it");
+        }
+    }
+
     /** Syncs the batches in all files, whether a manifest names them or not. */
     public void syncSegments() throws IOException {
         for (var name : list()) {

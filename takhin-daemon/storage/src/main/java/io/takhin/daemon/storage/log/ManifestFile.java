@@ -66,16 +66,6 @@ public record ManifestFile(PartitionId id, Path directory) {
         return read(identity()::equals);
     }
 
-    /** Reads the file if it is the manifest of another partition; otherwise returns an empty manifest. */
-    public Manifest readForeign() throws IOException {
-        try {
-            return read(found -> found.getInt(0) == VERSION && !found.equals(identity()))
-                    .orElse(Manifest.EMPTY);
-        } catch (DamagedLogException e) {
-            return Manifest.EMPTY;
-        }
-    }
-
     /** The partition of the manifest in a directory; empty if that is missing or damaged. */
     public static Optional<PartitionId> partitionIn(Path directory) throws IOException {
         var found = ByteBuffer.allocate(IDENTITY_BYTES);

@@ -3,7 +3,7 @@ package io.takhin.daemon.storage.repair;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.record.Expirations;
-import io.takhin.daemon.port.log.CopiedBatches;
+import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.Commit;
@@ -13,7 +13,6 @@ import io.takhin.daemon.storage.segment.BatchBytes;
 import io.takhin.daemon.storage.segment.BatchScanner;
 import io.takhin.daemon.storage.segment.EndedTransaction;
 import io.takhin.daemon.storage.segment.Segment;
-import io.takhin.daemon.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  * intact batches and those of other replicas. One commit then replaces the manifest, so an interrupted run has changed
  * nothing.
  *
- * <p>A <em>repair</em> takes all that is damaged from one intact replica. A <em>salvage</em> uses what any replica has,
- * then batches that only their own CRC confirms, and leaves gaps for the rest. It changes nothing but the offsets that
- * it names: a record that stays keeps the outcome of its transaction. So it writes lost markers again, and discards the
- * records whose outcome it does not know. Where its sources break the rule of {@link Expirations}, a repair is refused,
- * and a salvage reports the violation.
+ * <p>A <em>repair</em> takes all that is damaged from one intact replica. A <em>salvage</em> uses the batches that the
+ * manifest of any replica confirms, and leaves gaps for the rest. Where the manifest confirms nothing, the salvage
+ * keeps the valid prefix of a damaged segment or of the whole log ({@link ValidPrefix}). It changes nothing but the
+ * offsets that it names: a record that stays keeps the outcome of its transaction. So it writes lost markers again, and
+ * discards the records whose outcome it does not know. Where the sources break the rule of {@link Expirations}, a
+ * repair is refused, and a salvage reports the violation.
  */
 public final class LogRebuild {
 
@@ -42,15 +41,11 @@ public final class LogRebuild {
     private final Manifest old;
     private final RebuildTarget target;
     private final List<PeerBatches> peers;
-    private final List<PeerBatches> unverifiedOfPeers;
     private final boolean isSalvage;
     private final RebuiltLog out;
     private final Losses losses = new Losses();
     private final LostOutcomes lostOutcomes;
     private final KnownTransactions transactions;
-    private final UnconfirmedTransactions unconfirmed;
-    private final List<SegmentName> ownFiles;
-    private final NewerVersions newerVersions;
 
     private final long startOffset;
     private int copiedBatches;
@@ -76,20 +71,12 @@ public final class LogRebuild {
         this.transactions = new KnownTransactions(files, old);
         this.target = target;
         this.peers = peers.stream().map(PeerBatches::new).toList();
-        this.unverifiedOfPeers = IntStream.range(0, peers.size())
-                .mapToObj(n -> new PeerBatches(
-                        offset -> new CopiedBatches(peers.get(n).unverifiedFrom(offset), Expirations.unknown(1 + n))))
-                .toList();
         this.isSalvage = isSalvage;
         this.startOffset = Math.clamp(
                 old.startOffset(),
                 target.offsets().startOffset(),
                 target.offsets().endOffset());
         this.out = new RebuiltLog(files, old, target, startOffset);
-        this.unconfirmed = new UnconfirmedTransactions(out, lostOutcomes);
-        this.ownFiles = isSalvage ? OwnFiles.list(files, old) : List.of();
-        this.newerVersions =
-                new NewerVersions(files, old.endOffset() < target.offsets().endOffset() ? ownFiles : List.of());
     }
 
     /**
@@ -107,13 +94,12 @@ public final class LogRebuild {
     /** Salvages a log; its manifest is {@link Manifest#EMPTY} if that is damaged. The old files are kept for a day. */
     public static LogLoss salvage(
             LogFiles files,
-            Manifest stored,
+            Manifest old,
             RebuildTarget target,
             List<ReplicaStore.Batches> peers,
             Predicate<LogLoss> accepts)
             throws IOException {
-        OwnFiles.requireAccess(files);
-        var old = OwnFiles.unlessSuperseded(files, stored);
+        files.requireAccess();
         var lostOutcomes = new LostOutcomes();
         // Nothing is written before the result is known and accepted.
         for (boolean writes = false; ; ) {
@@ -129,15 +115,16 @@ public final class LogRebuild {
     /** Returns false, and changes nothing, if it has found further {@link LostOutcomes}, or if a repair is refused. */
     private boolean run(long endOffset, Predicate<LogLoss> accepts) throws IOException {
         int known = lostOutcomes.count();
-        try (out;
-                newerVersions;
-                var unverified = new UnverifiedBatches(files, old, ownFiles)) {
+        try (out) {
             for (var segment : old.segments()) {
                 if (segment.endOffset() > startOffset && out.endOffset() < endOffset) {
-                    rebuild(segment, Math.min(segment.endOffset(), endOffset), unverified);
+                    rebuild(segment, Math.min(segment.endOffset(), endOffset));
                 }
             }
-            fill(endOffset, unverified);
+            if (isSalvage && out.endOffset() < endOffset) {
+                appendValidPrefix(endOffset);
+            }
+            fill(endOffset, BatchSource.NONE);
             out.endSegment(endOffset);
             if (lostOutcomes.count() > known || (!isSalvage && losses.total().revivedBefore() > 0)) {
                 return false;
@@ -153,7 +140,7 @@ public final class LogRebuild {
         }
     }
 
-    private void rebuild(Segment segment, long endOffset, UnverifiedBatches unverified) throws IOException {
+    private void rebuild(Segment segment, long endOffset) throws IOException {
         requireWanted();
         // The segment can be kept only if its transaction index knows all transactions that are open before it.
         boolean continues = out.transactions().open().values().stream().allMatch(producer -> {
@@ -166,8 +153,6 @@ public final class LogRebuild {
                 && segment.before().open().size() > out.transactions().open().size();
         boolean agrees = continues
                 && !revives
-                && !(newerVersions.beginBefore(endOffset)
-                        && !segment.after().open().isEmpty())
                 && !target.discarded().overlaps(segment.baseOffset(), endOffset)
                 && !lostOutcomes.beginBefore(endOffset);
         if (isIntact(segment) && segment.endOffset() == endOffset && agrees) {
@@ -175,22 +160,26 @@ public final class LogRebuild {
             out.keep(segment);
             return;
         }
+        try (var file = new FileBatches(files, segment.name(), endOffset, false)) {
+            // In a log with gaps, only the manifest could show that the offset of a batch has changed.
+            boolean usesPrefix = isSalvage && !old.hasGaps() && FileBatches.beginsAsExpected(files, segment);
+            rewrite(segment, endOffset, usesPrefix ? file : BatchSource.NONE);
+        }
+    }
+
+    private void rewrite(Segment segment, long endOffset, BatchSource validPrefix) throws IOException {
         boolean complete = IntactBatches.forEach(files, segment, out.endOffset(), (previousEnd, batch) -> {
-            fill(Math.min(previousEnd, endOffset), unverified);
+            fill(Math.min(previousEnd, endOffset), validPrefix);
             if (BatchFormat.endOffsetAt(batch, 0) > endOffset) {
                 return false;
-            }
-            if (mayHideMarker(previousEnd, batch)) {
-                unconfirmed.beforeKnownGap();
             }
             follow(old.expirations(), batch);
             append(batch);
             return true;
         });
         if (complete) {
-            fill(endOffset, unverified);
+            fill(endOffset, validPrefix);
         }
-        unconfirmed.beforeKnownGap();
         out.endSegment(endOffset);
     }
 
@@ -201,7 +190,7 @@ public final class LogRebuild {
     private boolean isIntact(Segment segment) throws IOException {
         return IntactBatches.unlessDamaged(() -> {
                     try (var scanner = new BatchScanner(files.file(segment.name()), segment.sizeBytes())) {
-                        // Further batches in the file would be taken for the tail of the salvaged log.
+                        // A salvage replaces a file with further bytes, so that the trash keeps these bytes.
                         return scanner.hasExactly(segment)
                                 && (!isSalvage || files.file(segment.name()).requireSize(0) == segment.sizeBytes());
                     }
@@ -209,15 +198,24 @@ public final class LogRebuild {
                 .orElse(false);
     }
 
+    /** Appends what the log's own files have after the end of the manifest. */
+    private void appendValidPrefix(long endOffset) throws IOException {
+        long from = out.endOffset();
+        long end = ValidPrefix.forEach(files, old, new OffsetRange(from, endOffset), from == startOffset, batch -> {
+            requireWanted();
+            follow(Expirations.UNKNOWN, batch);
+            append(batch);
+        });
+        out.skipTo(end);
+        losses.unverified(end - from);
+    }
+
     /**
-     * Appends the batches before {@code endOffset} that any source has, and counts the offsets that no source has as
-     * lost.
+     * Appends the batches before {@code endOffset} that another replica has, or else the valid prefix of the damaged
+     * segment. Counts the other offsets as lost.
      */
-    private void fill(long endOffset, UnverifiedBatches unverified) throws IOException {
+    private void fill(long endOffset, BatchSource validPrefix) throws IOException {
         while (out.endOffset() < endOffset) {
-            if (out.endOffset() >= old.endOffset() && continueFile(endOffset, unverified)) {
-                continue;
-            }
             Found best = null;
             for (var peer : peers) {
                 best = earlier(best, peer, endOffset);
@@ -228,10 +226,13 @@ public final class LogRebuild {
                 }
                 follow(peers.getFirst().expirations(), endOffset, true);
             }
-            var found = best != null && best.baseOffset() <= out.endOffset()
-                    ? null
-                    : unverified(unverified, best == null ? endOffset : best.baseOffset());
-            best = found == null ? best : found;
+            if (best == null || best.baseOffset() > out.endOffset()) {
+                var own = next(validPrefix, endOffset);
+                if (own.isPresent()) {
+                    appendUnverified(own.get());
+                    continue;
+                }
+            }
             if (best == null) {
                 lose(endOffset);
                 return;
@@ -246,61 +247,18 @@ public final class LogRebuild {
             if (isSalvage) {
                 lose(best.baseOffset());
             }
-            if (found == null) {
-                copiedBatches++;
-            } else {
-                losses.unverified(BatchFormat.endOffsetAt(found.batch, 0) - Math.max(startOffset, found.baseOffset()));
-                if (found.baseOffset() < old.endOffset()) {
-                    found.batch.putInt(
-                            BatchFormat.LEADER_EPOCH, out.epochAt(Math.max(startOffset, found.baseOffset())));
-                }
-            }
+            copiedBatches++;
             follow(best.source, best.batch);
             copy(best.batch);
         }
     }
 
-    /**
-     * Without a manifest, takes the next batch of this log's files if no damage precedes it. A gap before it is then
-     * the work of compaction, which loses nothing.
-     */
-    private boolean continueFile(long endOffset, UnverifiedBatches own) throws IOException {
-        var batch = own.after(out.endOffset()).orElse(null);
-        if (batch == null
-                || !own.isUnbrokenFrom(out.endOffset())
-                || !own.isAnchored(batch, endOffset)
-                || (batch.getLong(0) < out.endOffset() && out.endOffset() > startOffset)) {
-            return false;
-        }
-        if (batch.getLong(0) >= endOffset && !own.isLastRewritten(endOffset)) {
-            return false;
-        }
-        if (mayHideMarker(out.endOffset(), batch)) {
-            unconfirmed.beforeUnverifiedGap();
-        }
-        if (batch.getLong(0) >= endOffset) {
-            follow(own.expirations(), endOffset, true);
-            losses.unverified(endOffset - out.endOffset());
-            out.skipTo(endOffset);
-            return true;
-        }
-        long end = BatchFormat.endOffsetAt(batch, 0);
-        if (end > endOffset) {
-            return false;
-        }
-        follow(own.expirations(), batch);
-        for (var peer : peers) {
-            var verified = earlier(null, peer, endOffset);
-            if (verified != null
-                    && verified.batch.getInt(BatchFormat.CRC) == batch.getInt(BatchFormat.CRC)
-                    && verified.baseOffset() == batch.getLong(0)) {
-                append(verified.batch);
-                return true;
-            }
-        }
-        losses.unverified(end - Math.max(startOffset, batch.getLong(0)));
+    /** Appends a batch of a damaged segment. The CRC does not cover the leader epoch, so the manifest provides it. */
+    private void appendUnverified(ByteBuffer batch) throws IOException {
+        losses.unverified(BatchFormat.endOffsetAt(batch, 0) - out.endOffset());
+        batch.putInt(BatchFormat.LEADER_EPOCH, out.epochAt(out.endOffset()));
+        follow(old.expirations(), batch);
         append(batch);
-        return true;
     }
 
     private void follow(Expirations source, ByteBuffer batch) {
@@ -315,47 +273,30 @@ public final class LogRebuild {
      * may revive deleted records.
      */
     private void follow(Expirations source, long endOffset, boolean hasGaps) {
-        // Files from before and after a compaction are like two replicas, although they are in one directory.
-        boolean fits = out.follow(source) && !newerVersions.beginBefore(endOffset);
+        boolean fits = out.follow(source);
         if (!fits && hasGaps) {
             losses.revived(Math.min(endOffset, source.endOffset()));
         }
     }
 
     /**
-     * Appends a batch that the old log does not confirm, unless the old log has compacted the batch's transaction away.
+     * Appends a batch of another replica. If the old log has compacted the batch's transaction away, the old log may
+     * lack the marker too, so the batch is left out. If that is unknown, the batch counts as lost.
      */
     private void copy(ByteBuffer batch) throws IOException {
-        var removed = hasTransactionalRecords(batch)
-                ? transactions.isRemoved(
-                        batch.getLong(BatchFormat.PRODUCER_ID), Math.max(startOffset, batch.getLong(0)))
-                : Optional.of(false);
-        if (hasTransactionalRecords(batch)) {
-            unconfirmed.copying(batch.getLong(BatchFormat.PRODUCER_ID), batch.getLong(0), removed.isPresent());
+        if (!hasTransactionalRecords(batch)) {
+            append(batch);
+            return;
         }
-        if (removed.orElse(false)) {
+        long producerId = batch.getLong(BatchFormat.PRODUCER_ID);
+        var removed = transactions.isRemoved(producerId, Math.max(startOffset, batch.getLong(0)));
+        if (removed.isEmpty() && !out.transactions().isOpen(producerId)) {
+            discard(batch);
+        } else if (removed.orElse(false)) {
             out.skip(batch);
         } else {
             append(batch);
         }
-    }
-
-    private static boolean mayHideMarker(long previousEnd, ByteBuffer batch) {
-        return batch.getLong(0) > previousEnd || batch.getInt(BatchFormat.COUNT) == 0;
-    }
-
-    /**
-     * The first unverified batch that fits before {@code endOffset}. Other replicas are searched only for batches that
-     * this replica lacks.
-     */
-    private @Nullable Found unverified(BatchSource own, long endOffset) throws IOException {
-        var best = earlier(null, own, endOffset);
-        for (var peer : unverifiedOfPeers) {
-            if (best == null || best.baseOffset() > out.endOffset()) {
-                best = earlier(best, peer, endOffset);
-            }
-        }
-        return best;
     }
 
     private void append(ByteBuffer batch) throws IOException {
@@ -366,14 +307,8 @@ public final class LogRebuild {
             } else {
                 out.skip(batch);
             }
-        } else if (hasTransactionalRecords(batch)
-                && (lostOutcomes.contains(batch) || newerVersions.lack(batch.getLong(0)))) {
-            losses.lost(Math.max(startOffset, batch.getLong(0)), BatchFormat.endOffsetAt(batch, 0));
-            if (!lostOutcomes.contains(batch)) {
-                // The skipped batch may have had a tombstone for an older record that stays.
-                losses.revived(BatchFormat.endOffsetAt(batch, 0));
-            }
-            out.skip(batch);
+        } else if (hasTransactionalRecords(batch) && lostOutcomes.contains(batch)) {
+            discard(batch);
         } else {
             out.append(batch);
         }
@@ -384,17 +319,25 @@ public final class LogRebuild {
                 == BatchFormat.TRANSACTIONAL;
     }
 
-    /**
-     * The next batch of {@code source} if it ends by {@code endOffset} and begins before {@code other}; otherwise
-     * {@code other}.
-     */
-    private @Nullable Found earlier(@Nullable Found other, BatchSource source, long endOffset) throws IOException {
+    /** The next batch of a source, if the batch ends by {@code endOffset}. */
+    private Optional<ByteBuffer> next(BatchSource source, long endOffset) throws IOException {
         return source.after(out.endOffset())
                 .filter(batch -> batch.getLong(0) >= out.endOffset() || out.endOffset() == startOffset)
-                .filter(batch -> BatchFormat.endOffsetAt(batch, 0) <= endOffset)
+                .filter(batch -> BatchFormat.endOffsetAt(batch, 0) <= endOffset);
+    }
+
+    /** The next batch of {@code peer} if the batch begins before {@code other}; otherwise {@code other}. */
+    private @Nullable Found earlier(@Nullable Found other, PeerBatches peer, long endOffset) throws IOException {
+        return next(peer, endOffset)
                 .filter(batch -> other == null || batch.getLong(0) < other.baseOffset())
-                .map(batch -> new Found(batch, source.expirations()))
+                .map(batch -> new Found(batch, peer.expirations()))
                 .orElse(other);
+    }
+
+    /** Leaves a gap in place of a batch, and counts the batch's offsets as lost. */
+    private void discard(ByteBuffer batch) throws IOException {
+        losses.lost(Math.max(startOffset, batch.getLong(0)), BatchFormat.endOffsetAt(batch, 0));
+        out.skip(batch);
     }
 
     /**

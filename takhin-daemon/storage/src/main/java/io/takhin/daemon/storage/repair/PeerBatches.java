@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The batches of another replica, fetched in chunks. */
+/** The batches that the manifest of another log confirms, fetched in chunks. */
 final class PeerBatches implements BatchSource {
 
     private final ReplicaStore.Batches peer;
@@ -36,8 +36,8 @@ final class PeerBatches implements BatchSource {
         return ended ? Optional.empty() : Optional.of(BatchBytes.at(chunk, chunk.position()));
     }
 
-    @Override
-    public Expirations expirations() {
+    /** The expirations of the log that the last batch came from. */
+    Expirations expirations() {
         return expirations;
     }
 

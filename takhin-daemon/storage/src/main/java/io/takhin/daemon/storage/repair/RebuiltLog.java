@@ -29,6 +29,9 @@ import org.pcollections.TreePVector;
  */
 final class RebuiltLog implements Closeable {
 
+    /** Beyond every offset of a log. */
+    private static final long UNFINISHED_OFFSET = 8_000_000_000_000_000_000L;
+
     private final LogFiles files;
     private final int version;
     private final RebuildTarget target;
@@ -67,9 +70,17 @@ final class RebuiltLog implements Closeable {
         this.ofOld = old.expirations();
     }
 
-    /** The file to delete when the result is committed, see {@link OwnFiles#unfinished}. */
+    /**
+     * The name of an empty file that exists while a rebuild writes segments of a version. If the manifest is lost,
+     * nothing else shows that these segments were never committed.
+     */
+    static SegmentName unfinishedMark(int version) {
+        return new SegmentName(UNFINISHED_OFFSET, version);
+    }
+
+    /** The file of the {@link #unfinishedMark}, which is deleted when the result is committed. */
     Path unfinished() {
-        return OwnFiles.unfinished(version).log(files.directory());
+        return unfinishedMark(version).log(files.directory());
     }
 
     long endOffset() {
