@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.Daemons;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.app.directory.DirectoryInit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -221,17 +223,24 @@ class RecoverPartitionIT {
     }
 
     @Test
-    void recoversTheLogOfAStandaloneNode() throws IOException {
+    void recoversTheLogOfAStandaloneNodeAfterItsConversion() throws IOException {
         // Given
-        daemons.startStandalone(1, directory.resolve("node-1"));
+        var data = directory.resolve("node-1");
+        daemons.startStandalone(1, data);
         fill("1");
+        damage(1, 2);
+        var refused = daemons.cli(1);
+        assertEquals(ExitCode.REFUSED, refused.run("recover", "orders", "0", "--yes"));
+        assertTrue(refused.err().contains("takhin init --convert"), refused::err);
 
         // When
-        damage(1, 2);
+        daemons.terminateStandalone();
+        var flags = Map.of("--id", "1", "--data-dir", data.toString(), "--raft", daemons.raft(1));
+        var _ = DirectoryInit.prepare(Optional.empty(), flags, Map.of(), DirectoryInit.Topics.CONVERT, false);
+        daemons.startRestored(1, data);
 
         // Then
         assertLosesOffset2(1, "--yes");
-        run(1, "health", "--strict");
         var log = Files.readString(directory.resolve("node-1.log"));
         assertEquals(
                 1,

@@ -431,10 +431,6 @@ public final class FakeBackend implements Backend {
                 this::cluster,
                 () -> 1,
                 (level, _) -> CompletableFuture.completedFuture(Outcome.done(level)),
-                _ -> {
-                    throw new UnsupportedOperationException();
-                },
-                List::of,
                 _ -> new ClusterVerify.Reply(true, List.of()));
     }
 

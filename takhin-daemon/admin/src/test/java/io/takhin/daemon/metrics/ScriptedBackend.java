@@ -284,10 +284,6 @@ final class ScriptedBackend implements Backend {
                 this::cluster,
                 () -> 1,
                 (level, _) -> CompletableFuture.completedFuture(Outcome.done(level)),
-                _ -> {
-                    throw new UnsupportedOperationException();
-                },
-                List::of,
                 _ -> new ClusterVerify.Reply(true, List.of()));
     }
 }

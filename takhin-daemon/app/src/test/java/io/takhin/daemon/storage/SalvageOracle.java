@@ -27,9 +27,8 @@ record SalvageOracle(ReplicaLog log, ModelLog model, List<LogLoss> losses) {
      * Returns the model of what is left.
      *
      * @param mayMislead whether a valid prefix, which no manifest confirms, may differ from the model
-     * @param trimmedOffset the records before it may be gone, because of a trim that a crash has interrupted
      */
-    ModelLog check(boolean mayMislead, long trimmedOffset) throws IOException {
+    ModelLog check(boolean mayMislead) throws IOException {
         long start = log.startOffset();
         long end = log.endOffset();
         var found = read(log);
@@ -37,17 +36,16 @@ record SalvageOracle(ReplicaLog log, ModelLog model, List<LogLoss> losses) {
                 .filter(item -> !model.has(item) && !(item.isMarker() && isLost(item)))
                 .toList();
         long unverified = losses.stream().mapToLong(LogLoss::unverifiedOffsets).sum();
-        assertTrue(
-                wrong.size() <= (mayMislead ? unverified : 0), () -> "a salvage has added " + wrong.getFirst());
+        assertTrue(wrong.size() <= (mayMislead ? unverified : 0), () -> "a salvage has added " + wrong.getFirst());
         if (!mayMislead || unverified == 0) {
-            model.items(Math.clamp(trimmedOffset, start, end), end).forEach(item -> checkRecord(item, found));
+            model.items(start, end).forEach(item -> checkRecord(item, found));
         }
         return found;
     }
 
-    /** With intact segments, no record from an offset on may be discarded. */
-    void checkNoRecordLost(long offset) {
-        for (var item : model.items(Math.min(offset, log.endOffset()), log.endOffset())) {
+    /** With intact segments, no record may be discarded. */
+    void checkNoRecordLost() {
+        for (var item : model.items(log.startOffset(), log.endOffset())) {
             assertFalse(
                     isLost(item) && !(log.isCompacted() && model.isObsolete(item)),
                     () -> "intact segments have lost " + item);

@@ -28,7 +28,8 @@ final class SimulatedNode implements Time {
     final Path logs = disk.getPath("/data/logs");
     final Path meta = disk.getPath("/data/meta");
     final Random random;
-    final boolean standalone;
+    /** Whether the node runs standalone; it may be converted to a replica later. */
+    boolean standalone;
     /** What has happened, for the message of a failure. */
     final List<String> trace = new ArrayList<>();
 

@@ -45,8 +45,6 @@ final class SimulatedPartition {
     private OffsetRange durable = OffsetRange.EMPTY;
     /** Whether an operation has failed, or a replica has yet to replay its Raft log. */
     private boolean behind;
-    /** Whether a standalone log was reverted, and the batches after that are not yet durable again. */
-    private boolean reverted;
     /** Whether a repair or salvage has begun and is not completed. */
     private boolean rebuilding;
     /** The dry runs of that salvage. */
@@ -59,7 +57,7 @@ final class SimulatedPartition {
     /** Whether those faults have left all segments as they were. */
     private boolean onlyManifest;
 
-    /** The highest start offset that a crash has kept from becoming durable. Its segments may be gone. */
+    /** The highest start offset of a standalone log. A crash may have undone the trim after it had deleted files. */
     private long trimmedMax;
 
     private boolean reported;
@@ -174,7 +172,7 @@ final class SimulatedPartition {
         var found = new OffsetRange(log().startOffset(), log().endOffset());
         Supplier<String> problem = () -> this + " has opened with " + found;
         assertTrue(durable.startOffset() <= found.startOffset() && found.startOffset() <= startOffset, problem);
-        behind = !node.standalone || rebuilding || reverted;
+        behind = !node.standalone;
         if (!node.standalone) {
             assertEquals(endOffset, found.endOffset(), problem);
             return;
@@ -190,10 +188,16 @@ final class SimulatedPartition {
     private void distrustTail() {
         if (hasForeignBatches() && endOffset > durable.endOffset()) {
             // Only their CRCs and offsets confirm batches that were never flushed, so those of another file pass.
+            // The history then continues with a conversion, because a replica drops the batches after its snapshot.
             endOffset = durable.endOffset();
             behind = true;
-            reverted = true;
         }
+    }
+
+    /** Called when the conversion of the stopped node has put the log's offsets into a snapshot. */
+    void converted() {
+        durable = offsets();
+        startOffset = Math.max(startOffset, trimmedMax);
     }
 
     void append() throws IOException {
@@ -234,7 +238,6 @@ final class SimulatedPartition {
     void flushed() {
         if (!behind) {
             durable = offsets();
-            reverted = false;
         }
     }
 
@@ -257,18 +260,13 @@ final class SimulatedPartition {
         }
     }
 
-    /** Continues after a failure or a start. */
+    /** Lets a replica continue after a failure or a start. */
     void recover() throws IOException {
         if (rebuilding || (isDamaged() && node.oneIn(2))) {
             rebuild();
             return;
         }
-        if (node.standalone) {
-            if (hasFailedCommit()) {
-                distrustTail();
-            }
-            node.store().recover(id);
-        } else if (hasFailedCommit() || (!isDamaged() && node.oneIn(4))) {
+        if (hasFailedCommit() || (!isDamaged() && node.oneIn(4))) {
             // A copy into a log that has lost its manifest overwrites the segments.
             onlyManifest = false;
             var _ = node.store().reopen(topic, id, offsets());
@@ -290,12 +288,12 @@ final class SimulatedPartition {
         behind = false;
     }
 
-    /** Repairs or salvages a damaged log. Only a full disk may prevent that. */
+    /** Repairs or salvages a damaged replica. Only a full disk may prevent that. */
     void rebuild() throws IOException {
         rebuilding = true;
         behind = true;
         try {
-            if (node.standalone || isSalvaging() || node.oneIn(3)) {
+            if (isSalvaging() || node.oneIn(3)) {
                 salvage();
             } else {
                 repair();
@@ -337,7 +335,7 @@ final class SimulatedPartition {
 
     private void salvage() throws IOException {
         var peers = new ArrayList<ReplicaStore.Batches>();
-        for (int left = node.standalone ? 0 : random.nextInt(3); left > 0; left--) {
+        for (int left = random.nextInt(3); left > 0; left--) {
             peers.add(peer(model.batches(0, model.endOffset()).stream()
                     .filter(_ -> !node.oneIn(4))
                     .toList()));
@@ -351,10 +349,10 @@ final class SimulatedPartition {
         var oracle = new SalvageOracle(log(), model, losses);
         // A valid prefix can't show a file from elsewhere, or an offset that has changed within a gap.
         boolean mayMislead = hasForeignBatches() || (!onlyManifest && mayHaveGaps());
-        model = oracle.check(mayMislead, trimmedMax);
+        model = oracle.check(mayMislead);
         if (losses.size() == 1 && !hasForeignBatches()) {
-            if (onlyManifest && !mayHaveGaps() && trimmedMax <= startOffset) {
-                oracle.checkNoRecordLost(trimmedMax);
+            if (onlyManifest && !mayHaveGaps()) {
+                oracle.checkNoRecordLost();
             }
             if (!mayMislead || losses.getLast().unverifiedOffsets() == 0) {
                 oracle.checkOtherReplica(topic, model);

@@ -147,7 +147,7 @@ final class StoreSimulation {
             if (partition.isBehind()
                     && EnumSet.of(Step.APPEND, Step.FLUSH, Step.TRIM, Step.MOVE).contains(step)) {
                 node.trace.add("recover " + partition);
-                partition.recover();
+                recover(partition);
                 if (partition.isBehind()) {
                     return;
                 }
@@ -188,7 +188,7 @@ final class StoreSimulation {
             case CHECK -> partition.check();
             case REBUILD -> {
                 if (partition.isDamaged()) {
-                    partition.rebuild();
+                    rebuild(partition);
                 }
             }
             case REMEMBER -> faults.remember();
@@ -202,6 +202,44 @@ final class StoreSimulation {
             case CLOSE -> close();
             case CRASH -> stop(node.oneIn(2));
         }
+    }
+
+    /** A standalone log continues only after a restart. */
+    private void recover(SimulatedPartition partition) throws IOException {
+        if (node.standalone) {
+            restart();
+            if (!partition.isBehind()) {
+                return;
+            }
+            convert();
+        }
+        partition.recover();
+    }
+
+    /** Only a replica can be repaired or salvaged. */
+    private void rebuild(SimulatedPartition partition) throws IOException {
+        if (node.standalone) {
+            restart();
+            convert();
+        }
+        partition.rebuild();
+    }
+
+    /** Restarts the node without an accident. */
+    private void restart() throws IOException {
+        node.disk.resume();
+        stop(false);
+        start();
+    }
+
+    /** Converts a standalone node that has just started. Its logs continue as replicas. */
+    private void convert() throws IOException {
+        node.trace.add("convert");
+        node.store().close();
+        node.standalone = false;
+        partitions.values().forEach(SimulatedPartition::converted);
+        stop(node.oneIn(2));
+        start();
     }
 
     private void snapshot() {
@@ -293,7 +331,7 @@ final class StoreSimulation {
                 attempt(step, partition);
             }
             if (partition.isDamaged()) {
-                partition.rebuild();
+                rebuild(partition);
                 partition.check();
             }
             assertFalse(partition.isBehind() || partition.isDamaged(), () -> partition + " has not recovered");

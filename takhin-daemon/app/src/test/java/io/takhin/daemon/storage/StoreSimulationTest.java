@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>Every answer equals that of a model. A request fails only if the disk is full or the log has reported damage.
  *   <li>Crashes, a full disk, and faults in indexes, the partition table or other logs are never reported as damage.
+ *   <li>A standalone log continues after a failure only with a restart, and is repaired only after a conversion.
  *   <li>A repair restores the model. A salvage loses what its dry run has named, changes the outcome of no other
  *       record, and leaves the same as an intact replica that discards those offsets.
  *   <li>If only the manifest is lost, the valid prefix of a log without gaps is the whole log. A valid prefix differs
@@ -54,6 +55,7 @@ class StoreSimulationTest {
         var missing = new TreeSet<>(List.of(
                 "standalone",
                 "replica",
+                "convert",
                 "interrupted",
                 "power loss",
                 "full disk",

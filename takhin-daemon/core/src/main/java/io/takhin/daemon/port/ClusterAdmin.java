@@ -69,7 +69,7 @@ public interface ClusterAdmin {
      */
     ClusterRecover.Reply recover(ClusterRecover.Request request, Duration timeout);
 
-    /** Salvages a partition that has no intact replica. A standalone node blocks for as long as its disk needs. */
+    /** Salvages a partition that has no intact replica. */
     ClusterRecoverPartition.Reply salvage(ClusterRecoverPartition.Request request, Duration timeout);
 
     /** Determines, for each requested partition, what a salvage would lose. */

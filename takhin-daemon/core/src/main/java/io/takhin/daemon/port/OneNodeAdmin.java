@@ -16,7 +16,6 @@ import io.takhin.common.admin.member.NodeList;
 import io.takhin.common.admin.member.NodeMakeVoter;
 import io.takhin.common.admin.member.NodeRemove;
 import io.takhin.common.admin.member.NodeSetVoters;
-import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
@@ -36,10 +35,11 @@ public record OneNodeAdmin(
         Supplier<ClusterView> cluster,
         IntSupplier featureLevel,
         Raise raise,
-        Function<ClusterRecoverPartition.Request, ClusterRecoverPartition.Reply> salvages,
-        Supplier<List<ClusterRecover.Partition>> damaged,
         Function<Duration, ClusterVerify.Reply> verification)
         implements ClusterAdmin {
+
+    private static final String CONVERT =
+            "convert the node to a cluster of one: stop it, run takhin init --convert, and start it";
 
     /** Raises the feature level. */
     @FunctionalInterface
@@ -134,19 +134,12 @@ public record OneNodeAdmin(
 
     @Override
     public ClusterRecover.Reply recover(ClusterRecover.Request request, Duration timeout) {
-        return new ClusterRecover.Reply(
-                ClusterRecover.State.RECOVERED,
-                Change.UNCHANGED,
-                "",
-                ClusterRecover.Plan.NONE,
-                damaged.get(),
-                false,
-                false);
+        throw noRecovery();
     }
 
     @Override
     public ClusterRecoverPartition.Reply salvage(ClusterRecoverPartition.Request request, Duration timeout) {
-        return salvages.apply(request);
+        throw noRecovery();
     }
 
     private void raise(Duration timeout) {
@@ -172,8 +165,13 @@ public record OneNodeAdmin(
                 .withHint("make a backup with: takhin backup create DESTINATION");
     }
 
+    private static TakhinException noRecovery() {
+        return TakhinException.of(ErrorCode.REFUSED, "this node runs standalone: only a cluster can be recovered")
+                .withHint(CONVERT);
+    }
+
     private static TakhinException refused() {
         return TakhinException.of(ErrorCode.REFUSED, "this node runs standalone: it has no other members")
-                .withHint("convert the node to a cluster of one: stop it, run takhin init --convert, and start it");
+                .withHint(CONVERT);
     }
 }

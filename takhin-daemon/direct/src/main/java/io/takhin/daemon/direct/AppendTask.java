@@ -22,9 +22,6 @@ sealed interface AppendTask {
     /** Applies a command of {@link DataMaintenance}. */
     record Command(DataCommand command, CompletableFuture<Void> applied) implements AppendTask {}
 
-    /** Recovers a partition that was suspended because of a full disk. */
-    record Resume(DirectPartition partition, CompletableFuture<Void> attempted) implements AppendTask {}
-
     /** Completes once all earlier tasks are done. */
     record Barrier(CompletableFuture<Void> reached) implements AppendTask {}
 
@@ -37,7 +34,6 @@ sealed interface AppendTask {
             case Append append -> append.answer().complete(new Outcome.Rejected<>(rejection));
             case Trim trim -> trim.answer().complete(new Outcome.Rejected<>(rejection));
             case Command command -> command.applied().complete(null);
-            case Resume resume -> resume.attempted().complete(null);
             case Barrier barrier -> barrier.reached().complete(null);
             case Stop() -> {
                 // No caller waits for the result.
@@ -51,7 +47,6 @@ sealed interface AppendTask {
             case Append append -> append.answer().completeExceptionally(fault);
             case Trim trim -> trim.answer().completeExceptionally(fault);
             case Command command -> command.applied().completeExceptionally(fault);
-            case Resume resume -> resume.attempted().completeExceptionally(fault);
             case Barrier barrier -> barrier.reached().completeExceptionally(fault);
             case Stop() -> {
                 // No caller waits for the result.

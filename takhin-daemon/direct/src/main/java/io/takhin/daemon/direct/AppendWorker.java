@@ -6,7 +6,6 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.FaultHandler;
-import io.takhin.daemon.port.log.DamagedLogException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,11 +123,6 @@ final class AppendWorker {
                     state.apply(command).forEach(DirectPartition::signal);
                     applied.complete(null);
                 }
-                case AppendTask.Resume(var partition, var attempted) -> {
-                    acknowledge();
-                    resume(partition);
-                    attempted.complete(null);
-                }
                 case AppendTask.Barrier(var reached) -> {
                     acknowledge();
                     reached.complete(null);
@@ -204,19 +198,6 @@ final class AppendWorker {
         }
     }
 
-    private void resume(DirectPartition partition) {
-        if (!partition.suspended()) {
-            return;
-        }
-        try {
-            state.recover(partition);
-            partition.resume();
-            partition.signal();
-        } catch (IOException e) {
-            failed(partition, e);
-        }
-    }
-
     private void acknowledge() {
         var unflushed =
                 flushing instanceof FlushMode.BeforeAnswer(var pool) ? flush(pool) : Map.<DirectPartition, String>of();
@@ -263,9 +244,7 @@ final class AppendWorker {
 
     private void failed(DirectPartition partition, IOException e) {
         space.check();
-        if (!(e instanceof DamagedLogException)
-                && !partition.suspendIfFull(e)
-                && partition.fail(problem(partition, e))) {
+        if (partition.fail(problem(partition, e))) {
             faults.storageFailed("log of partition " + partition.id(), e);
         }
     }

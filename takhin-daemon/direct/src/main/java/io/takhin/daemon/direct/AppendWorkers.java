@@ -4,11 +4,9 @@ import io.takhin.common.net.BytePool;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
-import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.file.FreeSpaceGuard;
@@ -31,8 +29,6 @@ final class AppendWorkers {
     private final ProducerMemory memory;
     private final SnapshotWriter snapshots;
     private final BytePool queued;
-    private final ServedPartitions partitions;
-    private final FreeSpaceGuard space;
 
     AppendWorkers(
             DirectSettings settings,
@@ -40,8 +36,6 @@ final class AppendWorkers {
             ServedPartitions partitions,
             FreeSpaceGuard space,
             FlushMode flushing) {
-        this.partitions = partitions;
-        this.space = space;
         this.memory = new ProducerMemory(ports.producerState(), this::images, System::nanoTime);
         this.snapshots = new SnapshotWriter(ports, this::images);
         this.queued = new BytePool("append-queue", settings.queues().appendBytesMax());
@@ -73,11 +67,6 @@ final class AppendWorkers {
     /** The producers that a partition remembers. Thread-safe. */
     Producers producers(DirectPartition partition) {
         return workerOf(partition).state().image().producers(partition.id());
-    }
-
-    /** The offsets that a partition's log should have. Thread-safe. */
-    OffsetRange offsets(DirectPartition partition) {
-        return workerOf(partition).state().image().partition(partition.id()).offsets();
     }
 
     void start() {
@@ -113,20 +102,6 @@ final class AppendWorkers {
         return workerOf(partition).offer(work)
                 ? work.answer()
                 : answered(Reason.OVERLOADED, "too many queued appends; try again");
-    }
-
-    /** Recovers the partitions that a full disk has suspended, if it has space again, and waits for that. */
-    void resumeSuspended() {
-        for (var partition : partitions.suspended()) {
-            if (space.refusal(AppendOrigin.COORDINATOR).isEmpty()) {
-                var work = new AppendTask.Resume(partition, new CompletableFuture<>());
-                if (workerOf(partition).offer(work)) {
-                    work.attempted()
-                            .orTimeout(QUIESCE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                            .join();
-                }
-            }
-        }
     }
 
     /** Waits until all previously submitted tasks are done. */

@@ -9,34 +9,32 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The last command that a command log has acknowledged. The file is beside the log's directory, so that it reveals if
- * both files of a segment are lost or replaced by older versions. It is written after they are synced and is not synced
- * itself, so its index is never ahead of the log. A damaged file is ignored.
+ * The last command that a command log has acknowledged. It distinguishes a damaged frame from a frame that a crash has
+ * left incomplete. The file is beside the log's directory, so that it also reveals a directory that is lost or replaced
+ * by an older version. It is written after the segment is synced, so its index is never ahead of the log. A damaged file
+ * is ignored.
  *
  * <pre>u32 CRC-32C of the rest | i64 index</pre>
  */
 public record CommandLogEnd(Path directory) {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandLogEnd.class);
     private static final int BYTES = Integer.BYTES + Long.BYTES;
 
     public Path file() {
         return directory.resolveSibling(directory.getFileName() + ".end");
     }
 
-    /** Records a command that is durable. */
-    void write(long index) {
+    /** Records a command that is durable. Durable on return. */
+    void write(long index) throws IOException {
         var bytes = ByteBuffer.allocate(BYTES).putLong(Integer.BYTES, index);
+        boolean isNew = !Files.exists(file());
         try (var out = FileChannel.open(file(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             DurableFiles.writeFully(out, bytes.putInt(0, Checksums.crc32c(bytes.slice(Integer.BYTES, Long.BYTES))));
-        } catch (IOException e) {
-            LOG.atWarn()
-                    .addKeyValue("file", file())
-                    .addKeyValue("reason", e)
-                    .log("Could not record the end of the command log");
+            out.force(false);
+        }
+        if (isNew) {
+            DurableFiles.syncParent(file());
         }
     }
 

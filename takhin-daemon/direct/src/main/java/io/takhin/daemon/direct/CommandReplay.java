@@ -8,6 +8,7 @@ import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.port.metadata.CommandLog;
 import io.takhin.daemon.port.metadata.MetadataStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,15 +21,17 @@ public final class CommandReplay {
     private CommandReplay() {}
 
     /**
-     * Returns the image after the last command.
+     * Returns the image after the last command of the {@link FileCommandLog} in a directory. Changes no file.
      *
-     * @throws IOException if the log can't be read
+     * @throws IOException if the log is damaged or can't be read
      */
-    public static MetadataImage image(CommandLog commands) throws IOException {
-        var image = new MetadataImage[] {commands.snapshot().image()};
-        commands.replay(
-                commands.snapshot().index(),
-                (index, command) -> image[0] = image[0].with(events(index, image[0], command)));
+    public static MetadataImage image(Path directory) throws IOException {
+        var stored = StoredCommands.read(directory);
+        var image = new MetadataImage[] {stored.snapshot().image()};
+        stored.contents()
+                .replay(
+                        stored.snapshot().index(),
+                        (index, command) -> image[0] = image[0].with(events(index, image[0], command)));
         return image[0];
     }
 

@@ -2,7 +2,7 @@ package io.takhin.daemon.direct;
 
 import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
-import io.takhin.common.file.StateFile;
+import io.takhin.daemon.port.metadata.CommandLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,15 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One part of the command log: a header and frames. It is stored twice, and each frame is synced in the file before it
- * is written to {@code FILE.copy}. So one file stays intact after a crash, or if the other is damaged.
+ * The commands after a snapshot: a header and frames.
  *
  * <pre>
  *  0                8                16
@@ -40,136 +37,79 @@ record CommandSegment(Path path, long firstIndex) {
     private static final byte[] MAGIC = "TAKHCMD1".getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * The contents of one of the two files.
+     * The valid part of a segment.
      *
-     * @param frames its valid frames, in order
-     * @param validBytes the end of the last one, or of the header; 0 without a valid header
+     * @param frames the valid frames, in order
+     * @param bytes the position after the last frame, or after the header
      */
-    private record Scan(Path file, ByteBuffer bytes, List<CommandFrame> frames, int validBytes) {
+    record Contents(List<CommandFrame> frames, long bytes) {
 
-        boolean isIntact() {
-            return validBytes > 0 && validBytes == bytes.limit();
+        static final Contents EMPTY = new Contents(List.of(), HEADER_BYTES);
+
+        /** Passes the commands after {@code index} to a visitor, in order. */
+        void replay(long index, CommandLog.Visitor visitor) throws IOException {
+            for (var frame : frames) {
+                long next = frame.index();
+                for (var command : frame.commands()) {
+                    if (next > index) {
+                        visitor.command(next, command);
+                    }
+                    next++;
+                }
+            }
         }
     }
 
-    /** The file of the segment with this first index. */
-    static Path path(Path directory, long firstIndex) {
-        return directory.resolve("%020d%s".formatted(firstIndex, SUFFIX));
-    }
-
-    /** Creates an empty segment, durably. */
-    static CommandSegment create(Path directory, long firstIndex) throws IOException {
-        var segment = new CommandSegment(path(directory, firstIndex), firstIndex);
-        for (var file : segment.files()) {
-            DurableFiles.replace(file, segment.header().array());
-        }
-        return segment;
+    /** The segment with this first index, which need not exist. */
+    static CommandSegment at(Path directory, long firstIndex) {
+        return new CommandSegment(directory.resolve("%020d%s".formatted(firstIndex, SUFFIX)), firstIndex);
     }
 
     /** The segments in a directory, oldest first. */
     static List<CommandSegment> list(Path directory) throws IOException {
-        return Stream.concat(
-                        NumberedFile.list(directory, SUFFIX).stream(),
-                        NumberedFile.list(directory, SUFFIX + StateFile.COPY_SUFFIX).stream())
-                .map(NumberedFile::number)
-                .distinct()
-                .sorted()
-                .map(index -> new CommandSegment(path(directory, index), index))
+        return NumberedFile.list(directory, SUFFIX).stream()
+                .map(file -> at(directory, file.number()))
                 .toList();
     }
 
-    /** The first segment that contains commands after {@code index}, or to which the next one is appended. */
-    static int firstNeeded(List<CommandSegment> segments, long index) {
-        int first = 0;
-        while (first + 1 < segments.size() && segments.get(first + 1).firstIndex() <= index + 1) {
-            first++;
-        }
-        return first;
+    /** Creates the file without frames. Durable on return. */
+    void create() throws IOException {
+        DurableFiles.replace(path, header().array());
     }
 
-    /** Both files, in the order in which they are written. */
-    List<Path> files() {
-        return List.of(path, path.resolveSibling(path.getFileName() + StateFile.COPY_SUFFIX));
-    }
-
-    /**
-     * Appends a frame to both files, which should have {@code size} bytes; one that does not is repaired first. Durable
-     * on return.
-     */
+    /** Appends a frame to the file, which must have {@code size} bytes. Durable on return. */
     void append(ByteBuffer frame, long size) throws IOException {
-        if (!hasSize(size)) {
-            var _ = recover();
-        }
-        if (!hasSize(size)) {
-            throw new DamagedFileException(path, "and its copy were changed while the node was running");
-        }
-        for (var file : files()) {
-            try (var out = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                DurableFiles.writeFully(out.position(size), frame.duplicate());
-                out.force(false);
+        try (var out = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            if (out.size() != size) {
+                throw new DamagedFileException(path, "was changed while the node was running");
             }
+            DurableFiles.writeFully(out.position(size), frame.duplicate());
+            out.force(false);
         }
     }
 
-    private boolean hasSize(long size) {
-        return files().stream().allMatch(file -> file.toFile().length() == size);
-    }
-
-    /** Removes what a failed append has written; durable on return. */
+    /** Removes the incomplete frame that a crash may have left after {@code size} bytes, and syncs the file. */
     void truncate(long size) throws IOException {
-        for (var file : files().reversed()) {
-            try (var out = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                out.truncate(size).force(false);
+        try (var out = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            if (out.size() > size) {
+                LOG.atWarn()
+                        .addKeyValue("file", path)
+                        .addKeyValue("position", size)
+                        .log("Removing an incomplete frame from the end of the command log");
             }
-        }
-    }
-
-    /** Deletes both files; durable on return. */
-    void delete() throws IOException {
-        for (var file : files()) {
-            DurableFiles.delete(file);
+            out.truncate(size).force(true);
         }
     }
 
     /**
-     * Reads all frames, and makes both files equal to the file that has more frames. Durable on return.
+     * Reads the frames up to the first invalid one.
      *
-     * @throws DamagedFileException if that file is not intact or contradicts the other; nothing is changed
+     * @throws DamagedFileException if the header is damaged
      */
-    List<CommandFrame> recover() throws IOException {
-        var scans = Stream.of(scan(files().getLast()), scan(path))
-                .sorted(Comparator.comparingInt(Scan::validBytes).thenComparing(Scan::isIntact))
-                .toList();
-        var best = scans.getLast();
-        var other = scans.getFirst();
-        if (!best.isIntact()) {
-            throw new DamagedFileException(
-                    best.file, "is damaged at byte " + best.validBytes + ", and its copy can't repair it");
-        }
-        if (!best.bytes.slice(0, other.validBytes).equals(other.bytes.slice(0, other.validBytes))) {
-            throw new DamagedFileException(path, "and its copy have different commands");
-        }
-        // A killed process may have synced neither file.
-        DurableFiles.syncFile(best.file);
-        try (var out = FileChannel.open(other.file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            if (!other.bytes.equals(best.bytes)) {
-                DurableFiles.writeFully(out.position(other.validBytes), best.bytes.position(other.validBytes));
-                out.truncate(best.validBytes);
-                LOG.atWarn()
-                        .addKeyValue("file", other.file)
-                        .addKeyValue("position", other.validBytes)
-                        .log("Repaired an incomplete or damaged file of the command log from its copy");
-            }
-            out.force(true);
-        }
-        DurableFiles.syncParent(path);
-        return best.frames;
-    }
-
-    private Scan scan(Path file) throws IOException {
-        var bytes = ByteBuffer.wrap(Files.exists(file) ? Files.readAllBytes(file) : new byte[0]);
+    Contents read() throws IOException {
+        var bytes = ByteBuffer.wrap(Files.readAllBytes(path));
         if (bytes.limit() < HEADER_BYTES || !bytes.slice(0, HEADER_BYTES).equals(header())) {
-            return new Scan(file, bytes, List.of(), 0);
+            throw new DamagedFileException(path, "has a damaged header");
         }
         var frames = new ArrayList<CommandFrame>();
         long nextIndex = firstIndex;
@@ -185,7 +125,7 @@ record CommandSegment(Path path, long firstIndex) {
             nextIndex = frame.lastIndex() + 1;
             position += size.getAsInt();
         }
-        return new Scan(file, bytes, frames, position);
+        return new Contents(frames, position);
     }
 
     private CommandFrame decode(ByteBuffer bytes, int position, int size) throws IOException {

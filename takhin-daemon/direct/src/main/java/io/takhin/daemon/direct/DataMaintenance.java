@@ -26,7 +26,6 @@ final class DataMaintenance {
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(30);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
-    private static final Duration RESUME_INTERVAL = Duration.ofSeconds(1);
 
     private final DirectSettings settings;
     private final DirectPorts ports;
@@ -50,7 +49,6 @@ final class DataMaintenance {
                 () -> workers.memory().relief(ports.clock().millis()).forEach(workers::apply));
         every(settings.expiry().checkInterval(), "retention", this::retain);
         every(settings.expiry().checkInterval(), "forget producers", this::forget);
-        every(RESUME_INTERVAL, "resume partitions", workers::resumeSuspended);
         every(SNAPSHOT_INTERVAL, "snapshot", workers.snapshots()::write);
     }
 

@@ -1,7 +1,6 @@
 package io.takhin.daemon.direct;
 
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -24,10 +23,6 @@ record DecidedChange<T>(
 
     void answerNow() {
         pending.answer.complete(answer);
-    }
-
-    void answerRejected(Rejection rejection) {
-        pending.answer.complete(new Outcome.Rejected<>(rejection));
     }
 
     void answerUnknown(String message) {

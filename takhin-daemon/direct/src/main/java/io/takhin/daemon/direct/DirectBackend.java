@@ -172,7 +172,6 @@ public final class DirectBackend implements Backend {
 
     @Override
     public ClusterAdmin admin() {
-        var salvage = new DirectSalvage(ports, partitions, threads.workers);
         return new OneNodeAdmin(
                 this::cluster,
                 () -> metadata().featureLevel(),
@@ -180,8 +179,6 @@ public final class DirectBackend implements Backend {
                         MetadataChange.of(
                                 new MetadataCommand.RaiseFeatureLevel(level, null), (_, after) -> after.featureLevel()),
                         new ChangeOptions(false, timeout)),
-                salvage::run,
-                salvage::damaged,
                 timeout -> new LogVerification(cluster().nodeId(), metadata(), ports.logs()).run(timeout));
     }
 

@@ -108,11 +108,7 @@ final class GroupCommit {
             ports.commands()
                     .snapshot(ports.store().appliedIndex(), ports.store().image());
         } catch (IOException e) {
-            if (OfflineCause.of(e) == OfflineCause.DISK_FULL) {
-                LOG.atWarn().setCause(e).log("The disk is full; the metadata snapshot is written later");
-            } else {
-                fail(e);
-            }
+            fail(e);
         }
     }
 
@@ -123,13 +119,8 @@ final class GroupCommit {
             ports.commands().append(logged);
             return true;
         } catch (IOException e) {
-            if (OfflineCause.of(e) == OfflineCause.DISK_FULL) {
-                var full = new Rejection(Rejection.Reason.STORAGE_FULL, "the disk is full; nothing was changed");
-                group.forEach(decided -> decided.answerRejected(full));
-            } else {
-                fail(e);
-                group.forEach(decided -> decided.answerUnknown("the metadata log failed: " + e.getMessage()));
-            }
+            fail(e);
+            group.forEach(decided -> decided.answerUnknown("the metadata log failed: " + e.getMessage()));
             return false;
         }
     }

@@ -63,14 +63,7 @@ final class IntervalFlusher {
                     partition.log().flush();
                 }
             } catch (IOException e) {
-                if (DirectPartition.survives(e)) {
-                    // The other segments still need their sync.
-                    if (partition.markDirty()) {
-                        add(partition);
-                    }
-                } else if (!partition.suspendIfFull(e)) {
-                    failed(partition, e);
-                }
+                failed(partition, e);
             }
         }
     }

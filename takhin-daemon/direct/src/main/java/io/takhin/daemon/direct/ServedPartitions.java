@@ -5,10 +5,8 @@ import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.log.ReplicaStore;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The partitions that accept requests. Only the metadata worker changes them; lookups are thread-safe. */
@@ -16,7 +14,6 @@ final class ServedPartitions {
 
     private final ReplicaStore logs;
     private final Map<PartitionId, DirectPartition> partitions = new ConcurrentHashMap<>();
-    private final Set<DirectPartition> suspended = ConcurrentHashMap.newKeySet();
 
     ServedPartitions(ReplicaStore logs) {
         this.logs = logs;
@@ -41,13 +38,6 @@ final class ServedPartitions {
         return Optional.ofNullable(partitions.get(id));
     }
 
-    /** The partitions that wait for space on the disk. The cost does not depend on the number of others. */
-    List<DirectPartition> suspended() {
-        // A partition that has failed or was deleted is never suspended again.
-        suspended.removeIf(DirectPartition::hasEnded);
-        return List.copyOf(suspended);
-    }
-
     static Rejection unknown(MetadataImage image, PartitionId id) {
         return image.topic(id.topicId())
                 .map(topic -> new Rejection(
@@ -62,7 +52,6 @@ final class ServedPartitions {
     private DirectPartition opened(TopicState topic, PartitionId id) {
         return new DirectPartition(
                 topic,
-                logs.replica(id).orElseThrow(() -> new IllegalStateException("partition " + id + " has no log")),
-                suspended);
+                logs.replica(id).orElseThrow(() -> new IllegalStateException("partition " + id + " has no log")));
     }
 }

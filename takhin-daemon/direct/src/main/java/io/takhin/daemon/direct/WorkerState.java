@@ -12,7 +12,6 @@ import io.takhin.daemon.core.replica.LogEffect;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.log.AppendRequest;
-import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -83,19 +82,7 @@ final class WorkerState {
         var applied = DataMachine.append(
                 with(partition), LEADER_EPOCH, new AppendEntry(ports.clock().millis(), List.of(item)));
         for (var effect : applied.effects()) {
-            var append = (LogEffect.Append) effect;
-            try {
-                partition.log().appendHidden(append.stamped());
-            } catch (DamagedLogException e) {
-                // The partition keeps accepting appends after damage, so the log and the image must end at the same
-                // offset.
-                if (partition.log().endOffset() == append.after().endOffset()) {
-                    image = applied.image();
-                } else if (partition.log().endOffset() > append.before().endOffset()) {
-                    partition.log().revertTo(append.before().endOffset());
-                }
-                throw e;
-            }
+            partition.log().appendHidden(((LogEffect.Append) effect).stamped());
         }
         image = applied.image();
         return ((DataMachine.Reply.Appends) applied.reply())
@@ -127,18 +114,6 @@ final class WorkerState {
             ports.logs().syncStartOffsets();
         }
         return Outcome.done(reply.value());
-    }
-
-    /**
-     * Recovers a log after a failed write, with exactly the records of the image. They are durable and visible then.
-     */
-    void recover(DirectPartition partition) throws IOException {
-        var state = with(partition).partition(partition.id());
-        ports.logs().recover(partition.id());
-        // The image lacks the batches of the failed write, so their retries would be appended a second time.
-        partition.log().revertTo(state.endOffset());
-        partition.log().flush();
-        trimLog(partition, state.startOffset());
     }
 
     /** Applies a command of {@link DataMaintenance}. Returns the partitions whose start offset has advanced. */

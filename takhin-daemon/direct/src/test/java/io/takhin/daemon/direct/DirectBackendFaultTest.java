@@ -196,63 +196,44 @@ class DirectBackendFaultTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void continuesAfterAFullDiskWithoutTheRecordsOfTheFailedWrite(boolean always) throws Exception {
+    void stopsAPartitionAtAFailedSyncUntilTheNextStartEvenIfTheDiskWasOnlyFull(boolean always) throws Exception {
         // Given
-        var flush = always ? new FlushPolicy.Always() : FlushPolicy.Interval.DEFAULT;
+        FlushPolicy flush = always ? new FlushPolicy.Always() : new FlushPolicy.Interval(Duration.ofMillis(5));
         var served = start(flush);
         var partition = orders(served);
-        done(served.append(partition, durable(batch("trimmed", "a"))));
-        done(served.trim(partition, 1, ChangeOptions.DEFAULT));
-        logs.afterAppend = Optional.of(full);
-        logs.onRecover = Optional.of(full);
-        var failed = served.append(partition, durable(batch("b"))).get(WAIT_SECONDS, TimeUnit.SECONDS);
-        logs.afterAppend = Optional.empty();
-        await(() -> logs.recoveries.get() > 0);
-        assertInstanceOf(Outcome.Unknown.class, failed);
-        assertTrue(refusedWith(served, partition, Reason.STORAGE_FULL));
-
-        // When
-        logs.onRecover = Optional.empty();
-
-        // Then
-        await(() -> !refusedWith(served, partition, Reason.STORAGE_FULL));
-        assertEquals(List.of("1=a", "2=x"), valuesFrom(served, partition, 1));
-        assertEquals(1, done(served.read(partition, readAt(1))).startOffset());
-        served.close();
-        assertEquals(List.of("1=a", "2=x"), valuesFrom(start(flush), partition, 1));
-        assertEquals(List.of(), faults.storage());
-    }
-
-    @Test
-    void reportsALogThatCannotBeRecoveredAfterAFullDisk() throws Exception {
-        // Given
-        var served = start(FlushPolicy.Interval.DEFAULT);
-        var partition = orders(served);
-        logs.onAppend = Optional.of(full);
-        logs.onRecover = Optional.of(broken);
+        logs.onFlush = Optional.of(full);
 
         // When
         served.append(partition, durable(batch("a"))).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        await(() -> !faults.storage().isEmpty());
+        logs.onFlush = Optional.empty();
 
         // Then
-        await(() -> !faults.storage().isEmpty());
         assertTrue(refusedWith(served, partition, Reason.STORAGE_FAILED));
+        served.close();
+        assertEquals(0, logs.flushes.get(), "the sync is not repeated");
+        var again = start(flush);
+        done(again.append(partition, durable(batch("b"))));
+        assertEquals(List.of("0=a", "1=b"), valuesFrom(again, partition, 0));
     }
 
     @Test
-    void changesTheMetadataAgainAfterAFullDisk() throws Exception {
+    void rejectsChangesOfTheMetadataAfterAFailedWriteUntilTheNextStart() throws Exception {
         // Given
         var served = start(FlushPolicy.Interval.DEFAULT);
         orders(served);
         onCommand = Optional.of(full);
-        assertEquals(Reason.STORAGE_FULL, refused(served.delete("orders", ChangeOptions.DEFAULT)));
 
         // When
+        var failed = served.delete("orders", ChangeOptions.DEFAULT).get(WAIT_SECONDS, TimeUnit.SECONDS);
         onCommand = Optional.empty();
 
         // Then
-        done(served.delete("orders", ChangeOptions.DEFAULT));
-        assertEquals(List.of(), faults.storage());
+        assertInstanceOf(Outcome.Unknown.class, failed);
+        assertEquals(Reason.STORAGE_FAILED, refused(served.delete("orders", ChangeOptions.DEFAULT)));
+        assertEquals(1, faults.storage().size());
+        served.close();
+        done(start(FlushPolicy.Interval.DEFAULT).delete("orders", ChangeOptions.DEFAULT));
     }
 
     @Test

@@ -24,10 +24,6 @@ final class FaultyLogs {
     volatile Optional<IOException> onFlush = Optional.empty();
     volatile Optional<IOException> onRead = Optional.empty();
     volatile Optional<IOException> onDelete = Optional.empty();
-    volatile Optional<IOException> onRecover = Optional.empty();
-
-    /** While set, appends fail after they have written their batches. */
-    volatile Optional<IOException> afterAppend = Optional.empty();
 
     volatile Optional<RuntimeException> bugOnAppend = Optional.empty();
 
@@ -41,7 +37,6 @@ final class FaultyLogs {
     volatile CountDownLatch createGate = new CountDownLatch(0);
 
     final AtomicInteger flushes = new AtomicInteger();
-    final AtomicInteger recoveries = new AtomicInteger();
 
     FaultyLogs(ReplicaStore real) {
         this.real = real;
@@ -70,10 +65,6 @@ final class FaultyLogs {
                     if (method.getName().equals("delete") && onDelete.isPresent()) {
                         throw onDelete.get();
                     }
-                    if (method.getName().equals("recover")) {
-                        recoveries.incrementAndGet();
-                        pass(new CountDownLatch(0), onRecover);
-                    }
                     var result = forward(real, method, arguments);
                     return method.getName().equals("replica") ? ((Optional<?>) result).map(this::faulty) : result;
                 });
@@ -83,11 +74,7 @@ final class FaultyLogs {
         return Proxy.newProxyInstance(
                 ReplicaLog.class.getClassLoader(), new Class<?>[] {ReplicaLog.class}, (_, method, arguments) -> {
                     before(method.getName());
-                    var result = forward(log, method, arguments);
-                    if (method.getName().equals("appendHidden")) {
-                        pass(new CountDownLatch(0), afterAppend);
-                    }
-                    return result;
+                    return forward(log, method, arguments);
                 });
     }
 

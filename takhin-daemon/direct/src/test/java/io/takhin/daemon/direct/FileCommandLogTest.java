@@ -1,10 +1,10 @@
 package io.takhin.daemon.direct;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.model.TopicId;
@@ -17,7 +17,6 @@ import io.takhin.daemon.core.metadata.MetadataCommand.DeleteTopic;
 import io.takhin.daemon.core.metadata.MetadataCommand.FormatCluster;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MetadataMachine;
-import io.takhin.daemon.port.log.OfflineCause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,28 +92,6 @@ class FileCommandLogTest {
     }
 
     @Test
-    void continuesItsSegmentIfTheDiskIsTooFullForTheNextOne() throws Exception {
-        // Given
-        var full = Path.of("/dev/full");
-        assumeTrue(Files.isWritable(full));
-        var first = everyKind().subList(0, 2);
-        try (var log = open()) {
-            log.append(first);
-            Files.createSymbolicLink(Path.of(copy(CommandSegment.path(directory, 3)) + ".tmp"), full);
-
-            // When
-            var failure = assertThrows(IOException.class, () -> log.snapshot(2, image(first)));
-            log.append(everyKind().subList(2, 6));
-
-            // Then
-            assertEquals(OfflineCause.DISK_FULL, OfflineCause.of(failure));
-        }
-        try (var log = open()) {
-            assertEquals(everyKind().subList(2, 6), replay(log, 2));
-        }
-    }
-
-    @Test
     void keepsEveryKindOfCommandInOrder() throws Exception {
         // Given
         try (var log = open()) {
@@ -151,7 +128,6 @@ class FileCommandLogTest {
             for (var tail : tails) {
                 Files.write(path, Arrays.copyOf(bytes, length));
                 Files.write(path, tail, StandardOpenOption.APPEND);
-                Files.write(copy(path), Arrays.copyOf(bytes, whole));
                 new CommandLogEnd(directory).write(2);
 
                 // When
@@ -169,52 +145,27 @@ class FileCommandLogTest {
     }
 
     @Test
-    void recreatesASegmentWithAnIncompleteHeader() throws Exception {
-        // Given
-        try (var log = open()) {
-            log.append(everyKind());
-            log.snapshot(6, image(everyKind()));
-        }
-        var last = all(".commands").getLast();
-        for (int length = 0; length < CommandSegment.HEADER_BYTES; length++) {
-            Files.write(last, Arrays.copyOf(Files.readAllBytes(last), length));
-
-            // When
-            try (var log = open()) {
-                // Then
-                assertEquals(6, log.lastIndex());
-            }
-            assertEquals(CommandSegment.HEADER_BYTES, Files.size(last));
-        }
-    }
-
-    @Test
-    void rejectsAnyByteThatIsChangedInBothFiles() throws Exception {
+    void refusesToOpenAfterAnyDamageToAcknowledgedCommandsAndKeepsTheFile() throws Exception {
         // Given
         try (var log = open()) {
             log.append(everyKind().subList(0, 2));
-            log.append(everyKind().subList(2, 4));
+            log.append(everyKind().subList(2, 6));
         }
         var path = only(".commands");
-
-        try (var log = open()) {
-            log.append(everyKind().subList(4, 6));
-        }
         var good = Files.readAllBytes(path);
 
         for (int at = 0; at < good.length; at++) {
-            var bad = good.clone();
-            bad[at] ^= 0x10;
-            Files.write(path, bad, StandardOpenOption.WRITE);
-            Files.write(copy(path), bad, StandardOpenOption.WRITE);
+            var flipped = good.clone();
+            flipped[at] ^= 0x10;
+            for (var bad : List.of(flipped, Arrays.copyOf(good, at))) {
+                Files.write(path, bad);
 
-            // When
-            var failure = assertThrows(DamagedFileException.class, this::open, "byte " + at);
+                // When
+                assertThrows(DamagedFileException.class, this::open, "byte " + at);
 
-            // Then
-            assertTrue(failure.getMessage().startsWith(path + " is damaged at byte "), failure.getMessage());
-
-            assertEquals(good.length, Files.size(path), "nothing is cut");
+                // Then
+                assertArrayEquals(bad, Files.readAllBytes(path));
+            }
         }
     }
 
@@ -238,7 +189,7 @@ class FileCommandLogTest {
     }
 
     @Test
-    void keepsTwoSnapshotsAndTheSegmentsAfterTheOlder() throws Exception {
+    void keepsOnlyTheNewestSnapshotAndItsSegment() throws Exception {
         // When
         try (var log = open()) {
             log.append(everyKind());
@@ -249,9 +200,7 @@ class FileCommandLogTest {
         }
 
         // Then
-        assertEquals(2, all(".snapshot").size());
-        assertEquals(2, all(".commands").size());
-        assertEquals(2, all(".copy").size());
+        assertEquals(List.of(only(".snapshot"), only(".commands")), all(""));
         try (var log = open()) {
             assertEquals(10, log.snapshot().index());
             assertEquals(11, log.lastIndex());
@@ -259,76 +208,43 @@ class FileCommandLogTest {
     }
 
     @Test
-    void fallsBackToTheOlderSnapshot() throws Exception {
+    void continuesAfterACrashBetweenASnapshotAndItsSegment() throws Exception {
         // Given
         try (var log = open()) {
             log.append(everyKind().subList(0, 2));
-            log.snapshot(2, image(everyKind().subList(0, 2)));
-            log.append(everyKind().subList(2, 4));
-            log.snapshot(4, image(everyKind().subList(0, 4)));
-            log.append(everyKind().subList(4, 6));
         }
-        var newest = all(".snapshot").getLast();
-        var good = Files.readAllBytes(newest);
-        for (int at = 0; at < good.length; at++) {
-            var bad = good.clone();
-            bad[at] ^= 0x10;
-            Files.write(newest, bad, StandardOpenOption.WRITE);
-
-            // When
-            try (var log = open()) {
-                // Then
-                assertEquals(2, log.snapshot().index(), "byte " + at);
-                assertEquals(everyKind().subList(2, 6), replay(log, 2));
-            }
-        }
-    }
-
-    @Test
-    void replacesADamagedSnapshotAtTheNext() throws Exception {
-        // Given
-        try (var log = open()) {
-            log.append(everyKind().subList(0, 2));
-            log.snapshot(2, image(everyKind().subList(0, 2)));
-            log.append(everyKind().subList(2, 4));
-            log.snapshot(4, image(everyKind().subList(0, 4)));
-        }
-        Files.writeString(all(".snapshot").getLast(), "broken");
+        MetadataSnapshotFile.write(directory, 2, image(everyKind().subList(0, 2)));
 
         // When
         try (var log = open()) {
-            log.append(everyKind().subList(4, 6));
-            log.snapshot(6, image(everyKind()));
+            log.append(everyKind().subList(2, 6));
         }
 
         // Then
-        Files.writeString(all(".snapshot").getLast(), "broken too");
         try (var log = open()) {
-            assertEquals(2, log.snapshot().index());
             assertEquals(everyKind().subList(2, 6), replay(log, 2));
         }
     }
 
     @Test
-    void refusesToOpenWithAGapAfterTheNewestValidSnapshot() throws Exception {
+    void refusesToOpenWithADamagedOrMissingSnapshot() throws Exception {
         // Given
         try (var log = open()) {
-            log.append(everyKind().subList(0, 2));
-            log.snapshot(2, image(everyKind().subList(0, 2)));
-            log.append(everyKind().subList(2, 4));
+            log.append(everyKind().subList(0, 4));
             log.snapshot(4, image(everyKind().subList(0, 4)));
         }
-        for (var snapshot : all(".snapshot")) {
-            Files.writeString(snapshot, "broken");
-        }
+        var snapshot = only(".snapshot");
+        var good = Files.readAllBytes(snapshot);
 
-        // Then
-        assertTrue(assertThrows(IOException.class, this::open).getMessage().contains("lacks the commands 1 to 2"));
-        for (var segment : all(".commands")) {
-            Files.delete(segment);
-            Files.delete(copy(segment));
+        // When, then
+        for (int at = 0; at < good.length; at++) {
+            var bad = good.clone();
+            bad[at] ^= 0x10;
+            Files.write(snapshot, bad, StandardOpenOption.WRITE);
+            assertThrows(IOException.class, this::open, "byte " + at);
         }
-        assertThrows(IOException.class, this::open);
+        Files.delete(snapshot);
+        assertTrue(assertThrows(IOException.class, this::open).getMessage().contains("lacks the snapshot"));
     }
 
     @Test
@@ -355,46 +271,18 @@ class FileCommandLogTest {
         try (var log = open()) {
             log.append(everyKind().subList(0, 2));
             log.snapshot(2, image(everyKind().subList(0, 2)));
-            log.append(everyKind().subList(2, 4));
-            log.snapshot(4, image(everyKind().subList(0, 4)));
         }
-        Files.delete(all(".snapshot").getLast());
-        CommandSegment.list(directory).getFirst().delete();
+
+        // When
+        Files.delete(only(".commands"));
 
         // Then
-        assertTrue(assertThrows(IOException.class, this::open).getMessage().contains("lacks the commands 3 to 4"));
-        CommandSegment.list(directory).getFirst().delete();
-        assertTrue(assertThrows(IOException.class, this::open).getMessage().contains("no command segments"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {".commands", ".copy"})
-    void keepsAcknowledgedCommandsAfterAnyFaultOfOneFile(String suffix) throws Exception {
-        // Given
-        var commands = everyKind().subList(4, 6);
-        try (var log = open()) {
-            log.append(commands.subList(0, 1));
-            log.append(commands.subList(1, 2));
-        }
-        var path = only(suffix);
-        var good = Files.readAllBytes(path);
-
-        // When, then
-        for (int at = good.length - 1; at >= 0; at--) {
-            var flipped = good.clone();
-            flipped[at] ^= 0x10;
-            Files.write(path, flipped);
-            assertRepaired(commands);
-            Files.write(path, Arrays.copyOf(good, at));
-            assertRepaired(commands);
-        }
-        Files.delete(path);
-        assertRepaired(commands);
+        assertTrue(assertThrows(IOException.class, this::open).getMessage().contains("no command segment"));
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void keepsEveryAcknowledgedCommandOrRefusesToOpenAfterFaultsOfSeveralFiles(long seed) throws Exception {
+    void keepsEveryAcknowledgedCommandOrRefusesToOpenAfterFaults(long seed) throws Exception {
         var random = new Random(seed);
         for (int history = 0; history < 60; history++) {
             // Given
@@ -418,7 +306,7 @@ class FileCommandLogTest {
                     }
                 }
             } catch (IOException e) {
-                assertTrue(faults > 1, "history " + history + ": " + e);
+                assertTrue(faults > 0, "history " + history + ": " + e);
             }
 
             // Then
@@ -429,7 +317,7 @@ class FileCommandLogTest {
                                 + replay(log, log.snapshot().index()).size(),
                         "history " + history);
             } catch (DamagedFileException e) {
-                assertTrue(faults > 1, "history " + history + ": " + e);
+                assertTrue(faults > 0, "history " + history + ": " + e);
             }
         }
     }
@@ -446,33 +334,5 @@ class FileCommandLogTest {
             }
         }
         return files.size();
-    }
-
-    private void assertRepaired(List<MetadataCommand> commands) throws IOException {
-        try (var log = open()) {
-            assertEquals(commands, replay(log, 0));
-        }
-        assertEquals(-1, Files.mismatch(only(".commands"), only(".copy")));
-    }
-
-    @Test
-    void rejectsALongerFileOfAnotherLog() throws Exception {
-        // Given
-        var elsewhere = directory.resolveSibling("other");
-        try (var log = open();
-                var other = FileCommandLog.open(elsewhere)) {
-            log.append(everyKind().subList(0, 1));
-            other.append(everyKind());
-        }
-
-        // When
-        Files.write(only(".commands"), Files.readAllBytes(CommandSegment.path(elsewhere, 1)));
-
-        // Then
-        assertThrows(DamagedFileException.class, this::open);
-    }
-
-    private static Path copy(Path segment) {
-        return Path.of(segment + ".copy");
     }
 }

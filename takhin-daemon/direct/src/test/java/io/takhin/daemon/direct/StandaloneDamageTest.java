@@ -11,9 +11,9 @@ import static io.takhin.daemon.port.Records.valuesFrom;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.cluster.ClusterRecoverPartition;
-import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -35,16 +35,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A standalone node reports a damaged log, serves the rest, and needs no restart to end the report. */
+/** A standalone node reports a damaged log, serves the intact records, and leaves the repair to a cluster. */
 class StandaloneDamageTest {
 
     private static final String SEGMENT = "00000000000000000000.log";
@@ -73,9 +71,8 @@ class StandaloneDamageTest {
     }
 
     @AfterEach
-    void hasNoFaultThatLastsUntilARestart() {
+    void stop() {
         backend.close();
-        assertEquals(List.of(), faults.storage());
         faults.assertNoBug();
     }
 
@@ -92,13 +89,6 @@ class StandaloneDamageTest {
         var bytes = Files.readAllBytes(files.resolve(SEGMENT));
         bytes[bytes.length / 3 * (offset + 1) - 2] ^= 1;
         Files.write(files.resolve(SEGMENT), bytes);
-    }
-
-    private ClusterRecoverPartition.Reply salvage(ClusterRecoverPartition.@Nullable Loss accepted) {
-        return backend.admin()
-                .salvage(
-                        new ClusterRecoverPartition.Request("orders", 0, accepted == null, accepted),
-                        Duration.ofSeconds(WAIT_SECONDS));
     }
 
     @Test
@@ -119,11 +109,12 @@ class StandaloneDamageTest {
         assertEquals(Set.of(orders), logs.damages().keySet());
         done(backend.trim(orders, 3, ChangeOptions.DEFAULT));
         assertEquals(Map.of(), logs.damages());
+        assertEquals(List.of(), faults.storage());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void continuesAfterAnAppendOrItsFlushFindsTheSegmentDeleted(boolean isOpen) throws Exception {
+    void stopsUntilTheNextStartIfAnAppendOrItsFlushFindsTheSegmentDeleted(boolean isOpen) throws Exception {
         // Given
         start();
         valuesFrom(backend, orders, 0);
@@ -137,35 +128,28 @@ class StandaloneDamageTest {
 
         // Then
         assertInstanceOf(Outcome.Unknown.class, outcome);
+        assertEquals(Reason.STORAGE_FAILED, refused(backend.append(orders, durable(batch("refused")))));
+        assertEquals(1, faults.storage().size());
+        backend.close();
+        start();
         long offset = append(orders, "e");
         assertEquals(List.of(offset + "=e"), valuesFrom(backend, orders, offset));
         assertEquals(Set.of(orders), logs.damages().keySet());
     }
 
     @ParameterizedTest
-    @CsvSource({"manifest, 1", SEGMENT + ", 3", "'', 3"})
-    void startsWithoutAFileAndContinuesAfterASalvage(String file, int lost) throws Exception {
+    @ValueSource(strings = {SEGMENT, ""})
+    void startsWithoutAFileAndReportsIt(String file) throws Exception {
         // Given
-        flip(2);
         DurableFiles.deleteTree(files.resolve(file));
-        start();
-        append(other, "x");
-        var shown = salvage(null).loss();
-        var reported = logs.damages().keySet();
 
         // When
-        var reply = salvage(shown);
+        start();
 
         // Then
-        assertEquals(Set.of(orders), reported);
-        assertEquals(lost, shown.lostOffsets());
-        assertEquals(shown, reply.loss());
-        assertEquals(Map.of(), logs.damages());
-        assertEquals(3, append(orders, "d"));
-        backend.close();
-        start();
-        assertEquals(Change.UNCHANGED, salvage(null).change());
-        assertEquals(List.of("3=d"), valuesFrom(backend, orders, 3));
+        assertEquals(0, append(other, "x"));
+        assertEquals(Reason.STORAGE_FAILED, refused(backend.read(orders, readAt(0))));
+        assertEquals(Set.of(orders), logs.damages().keySet());
     }
 
     @Test
@@ -192,18 +176,18 @@ class StandaloneDamageTest {
     }
 
     @Test
-    void refusesToLoseMoreThanWasShown() throws Exception {
+    void refusesARecoveryAndNamesTheConversion() throws Exception {
         // Given
         flip(0);
         start();
-        var shown = salvage(null).loss();
-        flip(2);
+        var request = new ClusterRecoverPartition.Request("orders", 0, true, null);
 
         // When
-        var refusal = assertThrows(TakhinException.class, () -> salvage(shown));
+        var refusal = assertThrows(
+                TakhinException.class, () -> backend.admin().salvage(request, Duration.ofSeconds(WAIT_SECONDS)));
 
         // Then
-        assertEquals(ErrorCode.CONFLICT, refusal.error().code());
-        assertEquals(Set.of(orders), logs.damages().keySet());
+        assertEquals(ErrorCode.REFUSED, refusal.error().code());
+        assertTrue(String.valueOf(refusal.error().hint()).contains("takhin init --convert"));
     }
 }

@@ -430,14 +430,6 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public void recover(PartitionId partition) throws IOException {
-        var slot = logs.get(partition);
-        if (slot != null && slot.ifOpen().filter(Log::hasFailed).isPresent()) {
-            slot.reopen(slot.offsets(), LogSlot.End.AT_LEAST);
-        }
-    }
-
-    @Override
     public OptionalInt repair(TopicState topic, PartitionId partition, OffsetRange offsets, Batches source)
             throws IOException {
         return new LogRepairs(add(topic, partition, offsets)).repair(offsets, source);
@@ -457,11 +449,7 @@ public final class DiskLogStore implements ReplicaStore {
             boolean dryRun,
             Predicate<LogLoss> accepts)
             throws IOException {
-        var loss = new LogRepairs(add(topic, partition, offsets)).salvage(offsets, others, dryRun, accepts);
-        if (!dryRun) {
-            requireNone(flush(List.of(partition)));
-        }
-        return loss;
+        return new LogRepairs(add(topic, partition, offsets)).salvage(offsets, others, dryRun, accepts);
     }
 
     @Override
@@ -509,13 +497,15 @@ public final class DiskLogStore implements ReplicaStore {
     /** The damaged logs that can't be repaired automatically, each with the next step for users. */
     public Map<PartitionId, String> damages() {
         var texts = new HashMap<PartitionId, String>();
+        var conversion = keepsTails ? "convert the node to a cluster with takhin init --convert, and " : "";
         for (var id : parts.damage().unrepaired()) {
             find(id).ifPresent(slot -> slot.damage()
                     .ifPresent(problem -> texts.put(
                             id,
                             problem
-                                    + ". No other node has a copy: restore the files and restart the node, or see what"
-                                    + " would be lost without them: "
+                                    + ". No other node has a copy: restore the files and restart the node, or "
+                                    + conversion
+                                    + "see what would be lost without them: "
                                     + SalvageRequest.dryRunCommand(slot.topic(), id))));
         }
         return texts;

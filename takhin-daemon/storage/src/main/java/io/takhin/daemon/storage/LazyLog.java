@@ -189,12 +189,7 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
     @Override
     public void revertTo(long endOffset) throws IOException {
         slot.discardIfUnused();
-        change(log -> endOffset >= log.endOffset(), log -> {
-            if (endOffset < log.manifest().endOffset()) {
-                slot.store().synced().shorten(log, endOffset, () -> log.revertTo(endOffset));
-            }
-            log.advanceHighWatermark(log.manifest().endOffset());
-        });
+        change(log -> endOffset >= log.endOffset(), log -> log.revertTo(endOffset));
     }
 
     @Override
@@ -204,7 +199,7 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
 
     @Override
     public void resetTo(long offset) throws IOException {
-        change(_ -> false, log -> slot.store().synced().shorten(log, 0, () -> log.resetTo(offset)));
+        change(_ -> false, log -> log.resetTo(offset));
     }
 
     @Override

@@ -367,7 +367,7 @@ final class LogSlot implements OpenLogs.Owner {
         return operation.on(files, manifest(files, open));
     }
 
-    /** Closes the log, and runs an operation that replaces its files. If that succeeds, {@link #reopen} must follow. */
+    /** Closes the log, and runs an operation that replaces its files. The log stays closed until {@link #reopen}. */
     <T> T rebuild(FileOperation<T> operation) throws IOException {
         Log last;
         synchronized (this) {
@@ -381,15 +381,7 @@ final class LogSlot implements OpenLogs.Owner {
             store.table().remove(id);
         }
         var files = store.files(topic, id);
-        try {
-            return operation.on(files, manifest(files, last));
-        } catch (IOException | RuntimeException e) {
-            synchronized (this) {
-                // After a failed rebuild, a replica stays offline until it is reopened.
-                rebuilding = !store.keepsTails().getAsBoolean();
-            }
-            throw e;
-        }
+        return operation.on(files, manifest(files, last));
     }
 
     private static Optional<Manifest> manifest(LogFiles files, @Nullable Log log) throws IOException {

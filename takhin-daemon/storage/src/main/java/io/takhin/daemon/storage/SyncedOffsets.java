@@ -5,7 +5,6 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.replica.OffsetRange;
-import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.Manifest;
 import io.takhin.daemon.storage.log.Tail;
 import java.io.BufferedInputStream;
@@ -23,13 +22,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.server.util.LockUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The offsets up to which the logs of a standalone node are synced. They take the place of a cluster's replicated
  * state: because the file is outside of the logs, a log that is missing, short or outdated is noticed. Each entry is
- * written after the sync that it describes, so a lost entry weakens that check and loses nothing. Thread-safe.
+ * written after the sync that it describes, so a lost entry weakens that check and loses nothing. A standalone node
+ * never truncates a log, so an end offset never decreases. Thread-safe.
  *
  * <pre>
  * entries: u32 CRC-32C of the rest | u128 topic id | i32 partition | i64 start offset | i64 end offset | u32 checksum of the log
@@ -121,33 +120,6 @@ final class SyncedOffsets {
     void remove(PartitionId id) {
         pending.remove(id);
         entries.remove(id);
-    }
-
-    /**
-     * Runs a change that shortens a log. First lowers the recorded end offset to {@code endOffset}, so that the shorter
-     * log does not count as damaged after a crash.
-     */
-    void shorten(Log log, long endOffset, LockUtils.ThrowingRunnable<IOException> change) throws IOException {
-        if (file == null) {
-            change.run();
-            return;
-        }
-        synchronized (this) {
-            sync();
-            var known = get(log.id()).offsets();
-            if (endOffset < known.endOffset()) {
-                // The checksum at that offset is unknown, and only a tail needs it.
-                log.commit();
-                write(
-                        file,
-                        Map.of(
-                                log.id(),
-                                new Entry(new OffsetRange(Math.min(known.startOffset(), endOffset), endOffset), 0)));
-            }
-            change.run();
-            note(log.id(), log::synced);
-            sync();
-        }
     }
 
     /** Makes all noted states durable, including those noted by other threads, so that the threads share one sync. */

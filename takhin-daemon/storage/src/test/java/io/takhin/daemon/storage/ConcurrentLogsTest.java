@@ -195,6 +195,8 @@ class ConcurrentLogsTest {
             case 7 -> {
                 done(write(log, batch("undone"), AppendOrigin.CLIENT, 0));
                 log.revertTo(end);
+                // The synced offsets of this store may include the reverted batch.
+                log.flush();
             }
             default ->
                 append(log, MemoryRecords.withRecords(Compression.NONE, record).buffer());

@@ -204,6 +204,7 @@ class LogDamageTest {
         for (var each : List.of(topic, other)) {
             var text = store.store().damages().get(each.partition(0));
             assertTrue(text.contains(store.directory(each).toString()), text);
+            assertTrue(text.contains("takhin init --convert"), text);
             assertTrue(text.contains("takhin recover " + each.name() + " 0"), text);
         }
         store.stop();
@@ -244,8 +245,8 @@ class LogDamageTest {
         assertEquals(new LogLoss(BATCHES - 1, List.of(new OffsetRange(1, BATCHES)), 1, 0, 0), loss);
         assertEquals(written.subList(0, 1), everything());
         try (var trash = Files.list(store.directory.resolve(".trash"))) {
-            var kept = trash.filter(file ->
-                            file.toString().contains("stray-" + segments.getLast().getFileName()))
+            var kept = trash.filter(file -> file.toString()
+                            .contains("stray-" + segments.getLast().getFileName()))
                     .findFirst()
                     .orElseThrow();
             assertArrayEquals(last, Files.readAllBytes(kept));

@@ -61,28 +61,6 @@ class LogFlushTest {
     }
 
     @Test
-    void doesNotCountTruncatedRecordsAsFlushed() throws Exception {
-        try (var store = new TestStore(temporary.resolve("logs"))) {
-            // Given
-            var topic = store.create("orders", 1, Map.of());
-            var log = log(store, topic.partition(0));
-            append(log, batch("a"));
-            done(TestStore.write(log, batch("b"), AppendOrigin.CLIENT, 0));
-
-            // When
-            log.flush();
-            log.revertTo(1);
-            done(TestStore.write(log, batch("c"), AppendOrigin.CLIENT, 0));
-
-            // Then
-            assertEquals(1, syncedEnd(store, log.id()));
-            store.crash();
-            store.reopen();
-            assertEquals(List.of("0=a", "1=c"), valuesFrom(store.log(topic), 0));
-        }
-    }
-
-    @Test
     void restoresLeaderEpochsAfterACrash() throws Exception {
 
         try (var store = new TestStore(temporary.resolve("logs"))) {

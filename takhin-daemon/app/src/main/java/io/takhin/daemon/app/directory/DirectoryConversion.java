@@ -20,13 +20,11 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.Producers;
 import io.takhin.daemon.direct.CommandLogEnd;
 import io.takhin.daemon.direct.CommandReplay;
-import io.takhin.daemon.direct.FileCommandLog;
 import io.takhin.daemon.direct.ProducerSnapshot;
 import io.takhin.daemon.port.IdSource;
 import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.StorageOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +35,7 @@ import java.util.function.Consumer;
  * Raft logs and snapshots with the state of the command log are written next to them.
  *
  * <p>Writing {@code node.json} commits the conversion. Until then the directory can be started standalone. A conversion
- * that was interrupted at any step can be repeated.
+ * that was interrupted at any step can be repeated. A damaged partition log stays as it is, for {@code takhin recover}.
  *
  * @param data the directory, which this process has locked
  * @param reached called after each step
@@ -76,19 +74,8 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
      * @throws TakhinException with CONFLICT if the directory has another id
      */
     Converted check(String wanted) throws IOException {
-        // Opening a command log repairs its files, so a copy is opened.
-        var copy = Files.createTempDirectory("takhin-init-");
-        try {
-            try (var files = Files.newDirectoryStream(StandaloneFiles.commands(data))) {
-                for (var file : files) {
-                    Files.copy(file, copy.resolve(file.getFileName()));
-                }
-            }
-            var image = image(copy, wanted);
-            return new Converted(image.clusterId(), topicCount(image));
-        } finally {
-            DurableFiles.deleteTree(copy);
-        }
+        var image = image(StandaloneFiles.commands(data), wanted);
+        return new Converted(image.clusterId(), topicCount(image));
     }
 
     /**
@@ -138,9 +125,12 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
 
     private Map<PartitionId, Producers> recover(DiskLogStore store) throws IOException {
         for (var partition : store.partitions()) {
-            var log = store.log(partition).orElseThrow();
-            log.flush();
-            log.advanceHighWatermark(log.endOffset());
+            var log = store.replica(partition).orElseThrow();
+            // A damaged log may be impossible to open. It keeps its offsets, so the cluster finds the damage again.
+            if (log.damage().isEmpty()) {
+                log.flush();
+                log.advanceHighWatermark(log.endOffset());
+            }
         }
         var producers = new HashMap<PartitionId, Producers>();
         ProducerSnapshot.in(data)
@@ -150,10 +140,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
     }
 
     private MetadataImage image(Path commands, String wanted) throws IOException {
-        MetadataImage image;
-        try (var log = FileCommandLog.open(commands)) {
-            image = CommandReplay.image(log);
-        }
+        var image = CommandReplay.image(commands);
         int groups = DataGroups.of(configuration.raft(), 1, Runtime.getRuntime().availableProcessors());
         if (image.dataGroups() == 0) {
             // The node stopped before it stored a cluster id.

@@ -69,17 +69,6 @@ public interface ReplicaStore extends LogStore {
     /** Reopens a failed log from disk, after closing its files. It may end before or after the expected offsets. */
     ReplicaLog reopen(TopicState topic, PartitionId partition, OffsetRange offsets) throws IOException;
 
-    /**
-     * Recovers a log from disk after a failed write. Unlike with {@link #reopen}, the same {@link ReplicaLog}
-     * continues, with the same start offset and high watermark, and stays in the store if this fails. It may end with
-     * batches of the failed write. Concurrent reads may fail.
-     *
-     * @throws IOException also if the files lack records that the log had
-     */
-    default void recover(PartitionId partition) throws IOException {
-        // A store without files has nothing to recover.
-    }
-
     /** Provides records of another replica. */
     @FunctionalInterface
     interface Batches {

@@ -12,7 +12,7 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.OffsetRange;
 import java.util.List;
 
-/** An operator's request to salvage a partition that exists, with the checks and replies that both backends share. */
+/** An operator's request to salvage a partition that exists, with its checks and replies. */
 public record SalvageRequest(TopicState topic, PartitionId partition, boolean dryRun, LogLoss accepted) {
 
     /**

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The durable log of metadata commands on a standalone node. Used by one thread. An exception whose cause is a full
- * disk leaves the commands unchanged and the log usable; after any other one it must be reopened.
+ * The durable log of metadata commands on a standalone node. Used by one thread. After a failed write, only reopening
+ * shows what is on disk, so callers must not use the log any further.
  */
 public interface CommandLog extends AutoCloseable {
 
@@ -23,7 +23,7 @@ public interface CommandLog extends AutoCloseable {
     /** The newest snapshot: an image and its index. Index 0 and the empty image if there is none. */
     Snapshot snapshot();
 
-    /** Passes the commands after {@code index} to a visitor, in order. */
+    /** Passes the commands after {@code index}, which must not precede the snapshot, to a visitor in order. */
     void replay(long index, Visitor visitor) throws IOException;
 
     /** Makes an image durable, so that the commands up to its index can be deleted. */
