@@ -22,7 +22,7 @@ final class DeadLetterBatch {
     private static final int INITIAL_BYTES = 4096;
 
     private final int bytesMax;
-    private final long nowMs = System.currentTimeMillis();
+    private final long nowMs;
     private final MemoryRecordsBuilder builder =
             MemoryRecords.builder(ByteBuffer.allocate(INITIAL_BYTES), Compression.NONE, TimestampType.CREATE_TIME, 0);
 
@@ -30,7 +30,8 @@ final class DeadLetterBatch {
     private int count;
     private int omitted;
 
-    DeadLetterBatch(int bytesMax) {
+    DeadLetterBatch(int bytesMax, long nowMs) {
+        this.nowMs = nowMs;
         this.bytesMax = bytesMax;
     }
 

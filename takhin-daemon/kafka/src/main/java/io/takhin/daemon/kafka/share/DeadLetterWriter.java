@@ -9,6 +9,7 @@ import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.kafka.api.KafkaErrors;
 import io.takhin.daemon.kafka.api.TopicIds;
+import io.takhin.daemon.kafka.coordinator.MajorityTime;
 import io.takhin.daemon.kafka.group.DeadLetterRequesters;
 import io.takhin.daemon.kafka.group.EffectiveConfigs;
 import io.takhin.daemon.port.Backend;
@@ -111,7 +112,9 @@ final class DeadLetterWriter implements AutoCloseable {
             var config = new GroupConfig(control.configsOf(ClusterControl.group(first.groupId())));
             boolean withheld = config.errorsDLQCopyRecordEnable() && isWithheld(control, first);
             var topic = topic(config.errorsDLQTopicName());
-            var batch = new DeadLetterBatch(Math.min(rules.batchBytesMax(topic.configs()), BatchFormat.LARGE_BYTES));
+            var batch = new DeadLetterBatch(
+                    Math.min(rules.batchBytesMax(topic.configs()), BatchFormat.LARGE_BYTES),
+                    MajorityTime.orLater(backend).milliseconds());
             long end = config.errorsDLQCopyRecordEnable() && !withheld
                     ? copy(ranges, batch)
                     : fill(ranges, batch, first.firstOffset(), Long.MAX_VALUE);

@@ -22,7 +22,7 @@ class DeadLetterBatchTest {
         var range = new ShareGroupDLQRecordParameter(
                 "g", new TopicIdPartition(Uuid.ONE_UUID, 0, "jobs"), 0, 0, Optional.empty(), Optional.empty());
         var large = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[2000]));
-        var batch = new DeadLetterBatch(1000);
+        var batch = new DeadLetterBatch(1000, 1);
         // When
         batch.add(range, 0, large.records().iterator().next());
         // Then
