@@ -7,7 +7,7 @@ import io.takhin.common.error.TakhinException;
 public final class BackupFormat {
 
     /** The only format that this build reads. Raise it with every incompatible change. */
-    public static final int VERSION = 3;
+    public static final int VERSION = 4;
 
     private BackupFormat() {}
 
