@@ -14,6 +14,7 @@ import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.partition.PartitionQueryHandler;
+import io.takhin.daemon.cluster.propose.CommandOrder;
 import io.takhin.daemon.cluster.propose.ForwardedEntries;
 import io.takhin.daemon.cluster.propose.ProposalReply;
 import io.takhin.daemon.core.Outcome;
@@ -179,6 +180,9 @@ final class PeerRequestHandler implements PeerMessageHandler {
     private CompletableFuture<Outcome<byte[]>> propose(Parts connected, RaftGroupMember<?> group, ByteBuffer entry) {
         if (ForwardedEntries.isPart(entry)) {
             return group.forwardedEntries().add(entry, whole -> propose(connected, group, whole));
+        }
+        if (CommandOrder.isStamped(entry)) {
+            return group.proposeStamped(entry);
         }
         var full = AppendEntry.is(entry) && !group.id().equals(ids.metadata())
                 ? connected.space.refusal()

@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.group;
 import io.takhin.raft.RaftMember;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,6 +25,11 @@ interface LeaderAccess {
     /** Whether the replica that this object accesses has been removed, so that retries are useless. */
     default boolean isRemoved() {
         return false;
+    }
+
+    /** The current term of this node's replica; empty without a replica. */
+    default OptionalLong replicaTerm() {
+        return OptionalLong.empty();
     }
 
     /** The leader known to this node. */

@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.group;
 
 import io.takhin.common.record.BatchBuffers;
 import io.takhin.daemon.cluster.apply.LargeBatch;
+import io.takhin.daemon.cluster.propose.CommandOrder;
 import io.takhin.daemon.cluster.propose.ForwardedEntries;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.Submitter;
@@ -42,6 +43,7 @@ public final class RaftGroupClient {
     private final Submitter local;
     private final Peers peers;
     private final NodeTime time;
+    private final CommandOrder.Sender order = new CommandOrder.Sender();
 
     /** When a recent successful {@link #barrier} began; null before the first one. */
     private volatile @Nullable Long confirmedNanos;
@@ -64,7 +66,8 @@ public final class RaftGroupClient {
     /**
      * Applies a command. It is sent again if an answer is lost, so it must be idempotent, except that it may be refused
      * the second time: the outcome is then unknown. Rejected with NOT_READY if there was no leader in time; the command
-     * was then not applied.
+     * was then not applied. With the client of a {@link RaftGroupMember}, no earlier attempt is applied after the
+     * acknowledged one.
      */
     public CompletableFuture<Outcome<CommandReply>> command(ByteBuffer command, Duration timeout) {
         return command(command, timeout, UNKNOWN);
@@ -77,7 +80,7 @@ public final class RaftGroupClient {
     public CompletableFuture<Outcome<CommandReply>> command(
             ByteBuffer command, Duration timeout, RefusedAgain refusedAgain) {
         long deadlineNanos = time.nanoTime() + timeout.toNanos();
-        return new CommandAttempts(() -> send(List.of(command), deadlineNanos), deadlineNanos, refusedAgain, time)
+        return new CommandAttempts(() -> send(() -> attempt(command), deadlineNanos), deadlineNanos, refusedAgain, time)
                 .first(noLeader());
     }
 
@@ -96,31 +99,47 @@ public final class RaftGroupClient {
      * while it is certainly not in the log.
      */
     public CompletableFuture<Outcome<byte[]>> send(List<ByteBuffer> entry, Duration timeout) {
-        return send(entry, time.nanoTime() + timeout.toNanos());
+        return send(() -> once(entry, entry), time.nanoTime() + timeout.toNanos());
     }
 
-    private CompletableFuture<Outcome<byte[]>> send(List<ByteBuffer> entry, long deadlineNanos) {
-        return once(entry)
+    private CompletableFuture<Outcome<byte[]>> send(
+            Supplier<CompletableFuture<Outcome<byte[]>>> attempt, long deadlineNanos) {
+        return attempt.get()
                 .thenCompose(outcome -> outcome instanceof Outcome.Rejected<byte[]>(var rejection)
                                 && isForLater(rejection)
                                 && !group.isRemoved()
-                        ? later(time, () -> send(entry, deadlineNanos), deadlineNanos, noLeader())
+                        ? later(time, () -> send(attempt, deadlineNanos), deadlineNanos, noLeader())
                         : CompletableFuture.completedFuture(outcome));
     }
 
-    private CompletableFuture<Outcome<byte[]>> once(List<ByteBuffer> entry) {
-        int size = entry.stream().mapToInt(ByteBuffer::remaining).sum();
+    private CompletableFuture<Outcome<byte[]>> attempt(ByteBuffer command) {
+        var term = group.replicaTerm();
+        var forwarded = term.isPresent() ? List.of(order.stamp(term.getAsLong()), command) : List.of(command);
+        return once(List.of(command), forwarded).thenApply(outcome -> {
+            if (outcome instanceof Outcome.Unknown<byte[]>) {
+                order.replyLost();
+            }
+            return outcome;
+        });
+    }
+
+    /** Submits {@code entry} if this node leads, and otherwise sends {@code forwarded} to the leader. */
+    private CompletableFuture<Outcome<byte[]>> once(List<ByteBuffer> entry, List<ByteBuffer> forwarded) {
         if (group.leads()) {
-            return joined(entry, size, local);
+            return joined(entry, local);
         }
         // If this node is the leader but not ready yet, wait for it.
         return group.leaderMember()
                 .filter(leader -> leader.id() != group.nodeId())
                 .<Submitter>map(leader -> bytes -> forward(leader, bytes))
-                .map(leader -> size > LargeBatch.MESSAGE_BYTES_MAX
-                        ? ForwardedEntries.send(entry, leader)
-                        : joined(entry, size, leader))
+                .map(leader -> sizeOf(forwarded) > LargeBatch.MESSAGE_BYTES_MAX
+                        ? ForwardedEntries.send(forwarded, leader)
+                        : joined(forwarded, leader))
                 .orElseGet(() -> CompletableFuture.completedFuture(noLeader()));
+    }
+
+    private static int sizeOf(List<ByteBuffer> entry) {
+        return entry.stream().mapToInt(ByteBuffer::remaining).sum();
     }
 
     private CompletableFuture<Outcome<byte[]>> forward(RaftMember leader, ByteBuffer entry) {
@@ -132,10 +151,11 @@ public final class RaftGroupClient {
                 time);
     }
 
-    private static CompletableFuture<Outcome<byte[]>> joined(List<ByteBuffer> entry, int size, Submitter target) {
+    private static CompletableFuture<Outcome<byte[]>> joined(List<ByteBuffer> entry, Submitter target) {
         if (entry.size() == 1) {
             return target.submit(entry.getFirst());
         }
+        int size = sizeOf(entry);
         try {
             var whole = size > LargeBatch.MESSAGE_BYTES_MAX ? BatchBuffers.allocate(size) : ByteBuffer.allocate(size);
             entry.forEach(buffer -> whole.put(buffer.duplicate()));

@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster.group;
 
 import io.takhin.daemon.cluster.apply.ClusterMachine;
+import io.takhin.daemon.cluster.propose.CommandOrder;
 import io.takhin.daemon.cluster.propose.ForwardedEntries;
 import io.takhin.daemon.cluster.propose.LargeEntries;
 import io.takhin.daemon.cluster.propose.Peers;
@@ -23,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +43,7 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
     private final NodeTime time;
     private final LargeEntries largeEntries = new LargeEntries(this::submit);
     private final ForwardedEntries uploads = new ForwardedEntries();
+    private final CommandOrder commandOrder = new CommandOrder();
     private final FailedTransfers transfers;
 
     RaftGroupMember(RaftGroupReplica<M> replica, RaftNode node, Peers peers) {
@@ -59,6 +62,11 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
     @Override
     public final String name() {
         return super.name();
+    }
+
+    @Override
+    public final OptionalLong replicaTerm() {
+        return OptionalLong.of(term());
     }
 
     /** The state applied on this node. */
@@ -87,6 +95,11 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
                 .orElseGet(() -> entry.remaining() > RaftSettings.APPEND_BYTES_MAX
                         ? submitInParts(List.of(entry))
                         : submit(entry));
+    }
+
+    /** Like {@link #propose}, for a command with the stamp of {@link CommandOrder}. */
+    public final CompletableFuture<Outcome<byte[]>> proposeStamped(ByteBuffer command) {
+        return commandOrder.admit(command, term(), this::propose);
     }
 
     /** Like {@link #submit}, for an entry that is too large for the log. Only data groups accept it. */
