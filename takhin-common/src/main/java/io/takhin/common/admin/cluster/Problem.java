@@ -120,7 +120,8 @@ public enum Problem {
             Subject.PARTITION,
             Effect.DELAYS_RESTARTS,
             "The only replica of a partition is damaged, and consumers stop at the damage.",
-            "Restore the topic from a backup, or discard the damaged records with takhin recover."),
+            "Restore the topic from a backup, or discard the damaged records with takhin recover; a standalone node"
+                    + " has to be converted first."),
     ENTRY_SKIPPED(
             Subject.PARTITION,
             Effect.DELAYS_RESTARTS,

@@ -9,12 +9,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.OptionalLong;
 
 /**
  * The last command that a command log has acknowledged. It distinguishes a damaged frame from a frame that a crash has
  * left incomplete. The file is beside the log's directory, so that it also reveals a directory that is lost or replaced
- * by an older version. It is written after the segment is synced, so its index is never ahead of the log. A damaged file
- * is ignored.
+ * by an older version. It is written after the segment is synced, so its index is never ahead of the log. A damaged
+ * file is ignored.
  *
  * <pre>u32 CRC-32C of the rest | i64 index</pre>
  */
@@ -40,16 +41,21 @@ public record CommandLogEnd(Path directory) {
 
     /** Throws a {@link DamagedFileException} if a log that ends at {@code lastIndex} has lost acknowledged commands. */
     void require(long lastIndex) throws IOException {
-        var bytes = ByteBuffer.wrap(Files.isRegularFile(file()) ? Files.readAllBytes(file()) : new byte[0]);
-        boolean intact =
-                bytes.limit() >= BYTES && bytes.getInt() == Checksums.crc32c(bytes.slice(Integer.BYTES, Long.BYTES));
-        long acknowledged = intact ? bytes.getLong() : 0;
+        long acknowledged = read().orElse(0);
         if (acknowledged > lastIndex) {
             throw new DamagedFileException(
                     directory,
                     "ends with command " + lastIndex + " instead of " + acknowledged
-                            + ": commands were lost (to continue without them and the topics that they created, delete "
-                            + file() + ")");
+                            + ": commands were lost (to continue without all later changes of topics, configs and"
+                            + " permissions, copy the data directory and then delete " + file() + ")");
         }
+    }
+
+    /** The index of the last acknowledged command; empty if the file is missing or damaged. */
+    OptionalLong read() throws IOException {
+        var bytes = ByteBuffer.wrap(Files.isRegularFile(file()) ? Files.readAllBytes(file()) : new byte[0]);
+        boolean intact =
+                bytes.limit() >= BYTES && bytes.getInt() == Checksums.crc32c(bytes.slice(Integer.BYTES, Long.BYTES));
+        return intact ? OptionalLong.of(bytes.getLong()) : OptionalLong.empty();
     }
 }

@@ -88,8 +88,12 @@ record CommandSegment(Path path, long firstIndex) {
         }
     }
 
-    /** Removes the incomplete frame that a crash may have left after {@code size} bytes, and syncs the file. */
+    /**
+     * Removes the incomplete frame that a crash may have left after {@code size} bytes, and syncs the file. The other
+     * bytes are written again, because after a failed sync Linux may have them only in its cache.
+     */
     void truncate(long size) throws IOException {
+        var valid = ByteBuffer.wrap(Files.readAllBytes(path), 0, Math.toIntExact(size));
         try (var out = FileChannel.open(path, StandardOpenOption.WRITE)) {
             if (out.size() > size) {
                 LOG.atWarn()
@@ -97,6 +101,7 @@ record CommandSegment(Path path, long firstIndex) {
                         .addKeyValue("position", size)
                         .log("Removing an incomplete frame from the end of the command log");
             }
+            DurableFiles.writeFully(out, valid);
             out.truncate(size).force(true);
         }
     }

@@ -49,6 +49,7 @@ public final class FileCommandLog implements CommandLog {
         var stored = StoredCommands.read(directory);
         DurableFiles.deleteAll(directory, "*.tmp");
         if (Files.exists(stored.segment().path())) {
+            keepUnexplainedTail(directory, stored);
             stored.segment().truncate(stored.contents().bytes());
         } else {
             stored.segment().create();
@@ -58,6 +59,20 @@ public final class FileCommandLog implements CommandLog {
             new CommandLogEnd(directory).write(stored.lastIndex());
         }
         return new FileCommandLog(directory, stored);
+    }
+
+    /** Copies a segment with an invalid frame that may have been acknowledged, before that frame is removed. */
+    private static void keepUnexplainedTail(Path directory, StoredCommands stored) throws IOException {
+        var segment = stored.segment().path();
+        if (Files.size(segment) > stored.contents().bytes()
+                && new CommandLogEnd(directory).read().isEmpty()) {
+            var copy = directory.resolveSibling(segment.getFileName() + ".damaged");
+            DurableFiles.replace(copy, Files.readAllBytes(segment));
+            LOG.atError()
+                    .addKeyValue("copy", copy)
+                    .addKeyValue("lastCommand", stored.lastIndex())
+                    .log("The command log is damaged, and later changes of the metadata may be lost");
+        }
     }
 
     @Override

@@ -170,6 +170,27 @@ class FileCommandLogTest {
     }
 
     @Test
+    void keepsACopyOfADamagedSegmentIfTheLastAcknowledgedCommandIsUnknown() throws Exception {
+        // Given
+        try (var log = open()) {
+            log.append(everyKind().subList(0, 2));
+            log.append(everyKind().subList(2, 6));
+        }
+        var path = only(".commands");
+        var bad = Files.readAllBytes(path);
+        bad[bad.length - 1] ^= 0x10;
+        Files.write(path, bad);
+        Files.delete(new CommandLogEnd(directory).file());
+
+        // When
+        try (var log = open()) {
+            // Then
+            assertEquals(2, log.lastIndex());
+            assertArrayEquals(bad, Files.readAllBytes(directory.resolveSibling(path.getFileName() + ".damaged")));
+        }
+    }
+
+    @Test
     void readsTheNewestSnapshotAndTheCommandsAfterIt() throws Exception {
         // Given
         try (var log = open()) {

@@ -3,6 +3,7 @@ package io.takhin.daemon.app.directory;
 import io.takhin.common.config.Configuration;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicNames;
@@ -25,6 +26,7 @@ import io.takhin.daemon.port.IdSource;
 import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.StorageOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -143,6 +145,10 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         var image = CommandReplay.image(commands);
         int groups = DataGroups.of(configuration.raft(), 1, Runtime.getRuntime().availableProcessors());
         if (image.dataGroups() == 0) {
+            // Every node logs its cluster id before it stores a record.
+            if (Files.exists(StandaloneFiles.syncedOffsets(data))) {
+                throw new DamagedFileException(commands, "has lost all commands, which define the topics");
+            }
             // The node stopped before it stored a cluster id.
             var id = wanted.isEmpty() ? new IdSource().draw().toString() : wanted;
             return image.with(new MetadataEvent.ClusterFormatted(id, groups));
