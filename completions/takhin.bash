@@ -10,7 +10,7 @@ _takhin_words() {
   case $1 in
     '') REPLY='produce consume format topic apply export group cluster health wait top ui check debug node add-voter add-learner remove-server set-voters leader user acl quota security login logout token serve init snapshot backup mirror recover context config repl batch help completion schema version' ;;
     'format') REPLY='check' ;;
-    'topic') REPLY='create list describe alter add-partitions trim delete' ;;
+    'topic') REPLY='create list describe alter add-partitions trim delete set-defaults' ;;
     'group') REPLY='list describe lag seek delete' ;;
     'cluster') REPLY='info verify upgrade balance' ;;
     'check') REPLY='perf' ;;
@@ -44,6 +44,7 @@ _takhin_options() {
     'topic add-partitions') REPLY='--total --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'topic trim') REPLY='--to --partition --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'topic delete') REPLY='--if-exists --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'topic set-defaults') REPLY='--config --remove --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'apply') REPLY='--file --prune --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'export') REPLY='--only --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'group list') REPLY='--topic --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
@@ -52,7 +53,7 @@ _takhin_options() {
     'group seek') REPLY='--to --shift-by --topic --partition --share --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'group delete') REPLY='--if-exists --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster info') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
-    'health') REPLY='--min-tolerance --strict --acknowledge --delete-unreadable --accept-defaults --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'health') REPLY='--min-tolerance --strict --acknowledge --delete-unreadable --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster verify') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster upgrade') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster balance') REPLY='--dry-run --stop --data-groups --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
@@ -147,6 +148,8 @@ _takhin_value() {
     'topic add-partitions --total') REPLY='' ;;
     'topic trim --to') REPLY='start end earliest latest -10 -5m -1h' ;;
     'topic trim -p' | 'topic trim --partition') REPLY='' ;;
+    'topic set-defaults -c' | 'topic set-defaults --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    'topic set-defaults --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
     'group list -t' | 'group list --topic') REPLY='topic' ;;
     'group lag -t' | 'group lag --topic') REPLY='topic' ;;
     'group lag --max') REPLY='' ;;
@@ -266,7 +269,7 @@ _takhin_value() {
     'consume --prefetch') REPLY='' ;;
     'consume --schema-registry') REPLY='' ;;
     'apply -f' | 'apply --file') REPLY='file' ;;
-    'export --only') REPLY='topics users acls quotas,' ;;
+    'export --only') REPLY='defaults topics users acls quotas,' ;;
     'health --min-tolerance') REPLY='' ;;
     'top --interval') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'top --sort') REPLY='in out records errors size lag name' ;;

@@ -60,7 +60,8 @@ function __takhin_words
                 'alter' 'change the configs or the replication factor of a topic' \
                 'add-partitions' 'add partitions to a topic' \
                 'trim' 'delete the oldest records of a topic' \
-                'delete' 'delete topics and their records'
+                'delete' 'delete topics and their records' \
+                'set-defaults' 'change the defaults of topic configs'
         case 'group'
             printf '%s\t%s\n' \
                 'list' 'list consumer groups by name' \
@@ -332,6 +333,21 @@ function __takhin_options
                 '--yes' 'answer yes to every question' \
                 '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
+        case 'topic set-defaults'
+            printf '%s\t%s\n' \
+                '--config' 'set the default of a topic config; repeatable' \
+                '--remove' 'reset a default to that of Kafka; repeatable' \
+                '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-context' 'allow changes in this protected context' \
+                '--help' 'print this help'
         case 'apply'
             printf '%s\t%s\n' \
                 '--file' 'the desired state, in YAML or JSON; - for standard input' \
@@ -349,7 +365,7 @@ function __takhin_options
                 '--help' 'print this help'
         case 'export'
             printf '%s\t%s\n' \
-                '--only' 'print only these parts: topics, users, acls, quotas' \
+                '--only' 'print only these parts: defaults, topics, users, acls, quotas' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -453,7 +469,6 @@ function __takhin_options
                 '--strict' 'also fail if there are warnings' \
                 '--acknowledge' 'acknowledge the log entries that the answering node has skipped, and its repaired replicas; after a recovery, ask whether to resume deleting records' \
                 '--delete-unreadable' 'the same, and delete the records of consumer groups and transactions that the node can\'t read; their earlier state, which is in use, is lost' \
-                '--accept-defaults' 'let the topic defaults of the members delete records, although nodes that have left had others' \
                 '--watch' 'repeat it every 2s until Ctrl-C' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -1625,6 +1640,10 @@ function __takhin_value
             echo 'start end earliest latest -10 -5m -1h'
         case 'topic trim -p' 'topic trim --partition'
             echo ''
+        case 'topic set-defaults -c' 'topic set-defaults --config'
+            echo 'cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false'
+        case 'topic set-defaults --remove'
+            echo 'cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable'
         case 'group list -t' 'group list --topic'
             echo 'topic'
         case 'group lag -t' 'group lag --topic'
@@ -1864,7 +1883,7 @@ function __takhin_value
         case 'apply -f' 'apply --file'
             echo 'file'
         case 'export --only'
-            echo 'topics users acls quotas,'
+            echo 'defaults topics users acls quotas,'
         case 'health --min-tolerance'
             echo ''
         case 'top --interval'

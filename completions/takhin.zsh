@@ -66,6 +66,7 @@ _takhin_words() {
         'add-partitions:add partitions to a topic'
         'trim:delete the oldest records of a topic'
         'delete:delete topics and their records'
+        'set-defaults:change the defaults of topic configs'
       )
       ;;
     ('group')
@@ -392,6 +393,23 @@ _takhin_options() {
         '--help:print this help'
       )
       ;;
+    ('topic set-defaults')
+      reply=(
+        '--config:set the default of a topic config; repeatable'
+        '--remove:reset a default to that of Kafka; repeatable'
+        '--dry-run:let the cluster check the request without changing anything; same exit codes'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-context:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
     ('apply')
       reply=(
         '--file:the desired state, in YAML or JSON; - for standard input'
@@ -411,7 +429,7 @@ _takhin_options() {
       ;;
     ('export')
       reply=(
-        '--only:print only these parts: topics, users, acls, quotas'
+        '--only:print only these parts: defaults, topics, users, acls, quotas'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -529,7 +547,6 @@ _takhin_options() {
         '--strict:also fail if there are warnings'
         '--acknowledge:acknowledge the log entries that the answering node has skipped, and its repaired replicas; after a recovery, ask whether to resume deleting records'
         '--delete-unreadable:the same, and delete the records of consumer groups and transactions that the node can'\''t read; their earlier state, which is in use, is lost'
-        '--accept-defaults:let the topic defaults of the members delete records, although nodes that have left had others'
         '--watch:repeat it every 2s until Ctrl-C'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -1849,6 +1866,8 @@ _takhin_value() {
     ('topic add-partitions --total') REPLY='' ;;
     ('topic trim --to') REPLY='start end earliest latest -10 -5m -1h' ;;
     ('topic trim -p'|'topic trim --partition') REPLY='' ;;
+    ('topic set-defaults -c'|'topic set-defaults --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    ('topic set-defaults --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
     ('group list -t'|'group list --topic') REPLY='topic' ;;
     ('group lag -t'|'group lag --topic') REPLY='topic' ;;
     ('group lag --max') REPLY='' ;;
@@ -1968,7 +1987,7 @@ _takhin_value() {
     ('consume --prefetch') REPLY='' ;;
     ('consume --schema-registry') REPLY='' ;;
     ('apply -f'|'apply --file') REPLY='file' ;;
-    ('export --only') REPLY='topics users acls quotas,' ;;
+    ('export --only') REPLY='defaults topics users acls quotas,' ;;
     ('health --min-tolerance') REPLY='' ;;
     ('top --interval') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('top --sort') REPLY='in out records errors size lag name' ;;

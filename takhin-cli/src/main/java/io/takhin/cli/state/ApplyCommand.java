@@ -81,7 +81,7 @@ public record ApplyCommand(Clients clients) implements Command {
         var timeout = invocation.globals().timeoutOrDefault();
         var topics = new TopicPlanner(client, timeout, plan, invocation::warn);
         if (wanted.topics() != null) {
-            topics.plan(wanted.topics());
+            topics.plan(wanted.topics(), wanted.defaults() != null);
         }
         // Topics get their own configs first, so that a shorter default retention never applies to them.
         if (wanted.defaults() != null) {

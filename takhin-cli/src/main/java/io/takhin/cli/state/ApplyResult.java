@@ -60,12 +60,11 @@ public record ApplyResult(
 
         /** The changed resource, with details. */
         String text() {
-            var noun =
-                    switch (kind) {
-                        case DEFAULTS -> "the defaults of";
-                        case ACL -> "ACL";
-                        case TOPIC, USER, QUOTA -> Values.name(kind);
-                    };
+            var noun = switch (kind) {
+                case DEFAULTS -> "the defaults of";
+                case ACL -> "ACL";
+                case TOPIC, USER, QUOTA -> Values.name(kind);
+            };
             return noun + " " + name + (detail.isEmpty() ? "" : " (" + detail + ")");
         }
 

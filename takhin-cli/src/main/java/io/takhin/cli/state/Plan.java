@@ -40,8 +40,8 @@ final class Plan {
     }
 
     /**
-     * Adds a change to a superuser, which may lock the caller out. It runs with the deletions, after any new superuser
-     * has been created.
+     * Adds a change that runs with the deletions, after the other steps. A change to a superuser, for instance, may
+     * lock the caller out unless a new superuser has been created.
      */
     void addLate(Change change, Consumer<Boolean> run) {
         deletions.add(new Step(List.of(change), run));

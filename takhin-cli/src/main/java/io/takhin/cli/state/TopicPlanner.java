@@ -36,8 +36,13 @@ import java.util.stream.Stream;
 /** Plans changes of topics and of their defaults. The steps pass the warnings of the cluster to {@code warn}. */
 record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<String> warn) {
 
-    /** Adds to the plan the steps that lead to these topics. */
-    void plan(List<ClusterState.Topic> wanted) {
+    /**
+     * Adds to the plan the steps that lead to these topics.
+     *
+     * @param hasDefaults whether the plan may change the defaults. The topics then lose configs only afterwards, so
+     *     that the old default retention never applies to them
+     */
+    void plan(List<ClusterState.Topic> wanted, boolean hasDefaults) {
         var existing = client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(true), timeout).topics().stream()
                 .collect(Collectors.toMap(TopicSummary::name, Function.identity(), (a, b) -> a, TreeMap::new));
         var named = new LinkedHashMap<String, ClusterState.Topic>();
@@ -72,7 +77,8 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
                     changeConfigs(
                             topic.name(),
                             topic.configs(),
-                            defined.map(TopicDefinition::configs).orElse(Map.of()));
+                            defined.map(TopicDefinition::configs).orElse(Map.of()),
+                            hasDefaults);
                 }
             }
         }
@@ -154,13 +160,25 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
                                 timeout)));
     }
 
-    private void changeConfigs(String topic, Map<String, String> wanted, Map<String, String> known) {
-        compare(wanted, known, "topic " + topic)
-                .ifPresent(edit -> add(Action.ALTER, topic, edit.detail(), dryRun -> {
-                    var request = new TopicAlter.Request(topic, edit.set(), edit.remove(), dryRun);
-                    var reply = client.call(AdminMethods.TOPIC_ALTER, request, timeout);
-                    Optional.ofNullable(reply.warning()).ifPresent(warn);
-                }));
+    private void changeConfigs(
+            String topic, Map<String, String> wanted, Map<String, String> known, boolean removesLate) {
+        var early = new TreeMap<>(known);
+        var late = new TreeMap<>(known);
+        early.keySet().removeIf(name -> removesLate && !wanted.containsKey(name));
+        late.keySet().removeAll(early.keySet());
+        compare(wanted, early, "topic " + topic)
+                .ifPresent(edit -> add(Action.ALTER, topic, edit.detail(), alter(topic, edit)));
+        compare(Map.of(), late, "topic " + topic)
+                .ifPresent(edit ->
+                        plan.addLate(new Change(Action.ALTER, Kind.TOPIC, topic, edit.detail()), alter(topic, edit)));
+    }
+
+    private Consumer<Boolean> alter(String topic, ConfigEdit edit) {
+        return dryRun -> {
+            var request = new TopicAlter.Request(topic, edit.set(), edit.remove(), dryRun);
+            var reply = client.call(AdminMethods.TOPIC_ALTER, request, timeout);
+            Optional.ofNullable(reply.warning()).ifPresent(warn);
+        };
     }
 
     /** The configs to set and to remove, and their description for the user. */

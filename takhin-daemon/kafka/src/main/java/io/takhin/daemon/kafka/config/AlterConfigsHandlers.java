@@ -36,7 +36,9 @@ public record AlterConfigsHandlers(ConfigResources resources) {
 
     /**
      * AlterConfigs: sets the given configs and resets all others to their defaults. The protection of a topic changes
-     * only if it is named, because tools that send their own list of configs don't know it.
+     * only if it is named, because tools that send their own list of configs don't know it. The same holds for the
+     * defaults of logs, which Kafka would reset to the broker's file: here Kafka's built-in retention would delete
+     * records.
      */
     public CompletableFuture<Reply> alter(RequestContext context, AlterConfigsRequest request) {
         var responses = request.data().resources().stream()
@@ -72,6 +74,8 @@ public record AlterConfigsHandlers(ConfigResources resources) {
     private static List<String> others(List<DescribedConfig> now, Map<String, String> set) {
         return now.stream()
                 .filter(config -> SET_BY_REQUESTS.contains(config.source()))
+                .filter(config -> config.source() != ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
+                        || !config.name().startsWith("log."))
                 .map(DescribedConfig::name)
                 .filter(name -> !set.containsKey(name) && !name.equals(TopicState.PROTECTION))
                 .toList();

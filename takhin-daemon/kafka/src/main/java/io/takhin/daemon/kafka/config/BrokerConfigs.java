@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.requests.ApiError;
@@ -118,7 +119,8 @@ public final class BrokerConfigs implements ResourceConfigs {
 
     @Override
     public CompletableFuture<ApiError> alter(
-            Caller caller, String resource, ConfigChange change, boolean validateOnly) {
+            Caller caller, String resource, ConfigChange requested, boolean validateOnly) {
+        var change = replacingSynonyms(requested);
         var problem = resource.equals(ClusterControl.ALL_NODES)
                 ? rules.problemForAll(change, backend.metadata().control().configsOf(resource))
                 : notThisNode(resource)
@@ -129,5 +131,21 @@ public final class BrokerConfigs implements ResourceConfigs {
         }
         var options = new ChangeOptions(validateOnly, ChangeOptions.DEFAULT.timeout());
         return backend.alterNodeConfigs(resource, change, options).thenApply(KafkaErrors::of);
+    }
+
+    /** Also removes the synonyms of each topic default that is set, because a stored synonym could override it. */
+    private ConfigChange replacingSynonyms(ConfigChange change) {
+        var names = topics.brokerNames();
+        var defaults = change.set().keySet().stream()
+                .filter(names::containsKey)
+                .map(names::get)
+                .toList();
+        var remove = new TreeSet<>(change.remove());
+        names.forEach((name, topicConfig) -> {
+            if (defaults.contains(topicConfig) && !change.set().containsKey(name)) {
+                remove.add(name);
+            }
+        });
+        return new ConfigChange(change.set(), List.copyOf(remove));
     }
 }
