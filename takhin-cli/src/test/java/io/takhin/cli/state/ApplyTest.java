@@ -108,6 +108,29 @@ class ApplyTest {
     }
 
     @Test
+    void removesTheRetentionOfATopicOnlyAfterTheDefaultHasChanged() {
+        // Given: the old default would delete the records that the topic's own retention keeps
+        var orders = new TopicDefinition("orders", "id", 12, 3, 0, Map.of("retention.ms", "-1"), null, null);
+        var client = cluster()
+                .answer(AdminMethods.TOPIC_DEFINITIONS, new TopicDefinitions.Reply(List.of(orders)))
+                .answer(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Reply(Map.of("retention.ms", "60000")))
+                .answer(AdminMethods.TOPIC_SET_DEFAULTS, new TopicSetDefaults.Reply(Change.CHANGED, false, List.of()));
+        var cli = new CliRun(client).in("{defaults: {retention.ms: -1}, topics: [{name: orders, configs: {}}]}");
+
+        // When
+        var code = cli.run("apply", "-f", "-");
+
+        // Then
+        assertEquals(ExitCode.OK, code, cli.err());
+        assertEquals(
+                List.of(
+                        new TopicSetDefaults.Request(Map.of("retention.ms", "-1"), List.of(), false),
+                        new TopicAlter.Request("orders", Map.of(), List.of("retention.ms"), false)),
+                client.requests()
+                        .subList(client.requests().size() - 2, client.requests().size()));
+    }
+
+    @Test
     void exportsAndAppliesQuotas() {
         // Given
         var ofShop =

@@ -44,6 +44,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.requests.AlterConfigsRequest;
 
 /** Configured limits cause Kafka's own errors in clients. */
 class KafkaLimitsIT {
@@ -335,6 +338,31 @@ class KafkaLimitsIT {
             assertEquals("1", configs.get("group.max.size").value());
             assertEquals("7000", configs.get("group.max.session.timeout.ms").value());
             assertEquals("5000", configs.get("transaction.max.timeout.ms").value());
+        }
+    }
+
+    @Test
+    void aDefaultRetentionReplacesItsSynonymsAndSurvivesAnAlterConfigsThatOmitsIt() throws Exception {
+        // Given
+        var cluster = new ConfigResource(ConfigResource.Type.BROKER, "");
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, PARTITION.topic());
+        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.ready().kafka()));
+                var old = new RawClient(Endpoint.parse(daemon.ready().kafka()).port())) {
+
+            // When
+            for (var entry : List.of(
+                    new ConfigEntry("log.retention.ms", "86400000"), new ConfigEntry("log.retention.hours", "1000"))) {
+                var set = List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET));
+                admin.incrementalAlterConfigs(Map.of(cluster, set)).all().get();
+            }
+            var nothing = Map.of(cluster, new AlterConfigsRequest.Config(List.of()));
+            old.send(new AlterConfigsRequest.Builder(nothing, false).build((short) 2), 1);
+
+            // Then
+            var response = RawClient.parse(old.receive(), ApiKeys.ALTER_CONFIGS, (short) 2, 1);
+            assertEquals(Map.of(Errors.NONE, 1), response.errorCounts());
+            var configs = admin.describeConfigs(List.of(topic)).all().get().get(topic);
+            assertEquals("3600000000", configs.get("retention.ms").value());
         }
     }
 }
