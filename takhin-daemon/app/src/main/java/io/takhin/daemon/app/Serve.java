@@ -7,7 +7,6 @@ import io.takhin.common.config.Configuration;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.daemon.app.health.NodeFaults;
 import io.takhin.daemon.app.logging.DaemonLog;
-import io.takhin.daemon.app.logging.HeapWatch;
 import io.takhin.daemon.app.logging.JournalEncoder;
 import io.takhin.daemon.cluster.admission.RemovedMark;
 import java.io.IOException;
@@ -60,7 +59,6 @@ public final class Serve {
                 JournalEncoder.receivesStandardError(options.environment()),
                 err);
         warnIfOpenToNetwork(configuration);
-        HeapWatch.start();
         var code = OptionalInt.empty();
         while (code.isEmpty()) {
             code = serve(Daemon.start(configuration, version(), log), configuration, preparation::await, ready -> {

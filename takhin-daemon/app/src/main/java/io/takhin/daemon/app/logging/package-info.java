@@ -1,4 +1,4 @@
-/** The daemon's log: its formats, its last lines, and a histogram of a heap that is nearly full. */
+/** The daemon's log: its formats and its last lines. */
 @NullMarked
 package io.takhin.daemon.app.logging;
 
