@@ -46,7 +46,6 @@ record OwnStatus(
                 self.kafka(),
                 self.admin(),
                 ports.version(),
-                NodeStatus.PROTOCOL,
                 registry.self().start(),
                 condition.get().with(lostEntries.problems()),
                 groups.committed(),

@@ -162,12 +162,6 @@ public record JoinClient(
                     ErrorCode.CONFLICT,
                     "the node at " + node.raft() + " is node " + status.nodeId() + ", not " + node.id());
         }
-        if (status.protocol() != NodeStatus.PROTOCOL) {
-            throw TakhinException.of(
-                    ErrorCode.REFUSED,
-                    "node " + node.id() + " runs version " + status.version()
-                            + ", which is incompatible with this cluster");
-        }
         int level = featureLevel.getAsInt();
         if (level < status.featureLevels().oldest()
                 || level > status.featureLevels().newest()) {

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param kafka its address for Kafka clients, empty without a listener
  * @param admin its address for admin clients, empty without a listener
  * @param version its version, for users
- * @param protocol the version of its peer protocol, which is the same on all nodes of a cluster
  * @param start a random id of its process, empty while it waits to be added
  * @param condition its condition
  * @param committed the commit index it knows, by group
@@ -53,7 +52,6 @@ public record NodeStatus(
         String kafka,
         String admin,
         String version,
-        int protocol,
         String start,
         NodeCondition condition,
         Map<String, Long> committed,
@@ -72,7 +70,6 @@ public record NodeStatus(
         Map<String, String> security,
         @Nullable Map<String, Voters> leaderless,
         @Nullable List<PartitionId> offline,
-
         int producerPercent,
         List<String> blocked,
         long clockMs,
@@ -89,7 +86,6 @@ public record NodeStatus(
                 self.kafka(),
                 self.admin(),
                 version,
-                PROTOCOL,
                 "",
                 condition,
                 Map.of(),
@@ -194,9 +190,6 @@ public record NodeStatus(
         return complete == null ? -1 : complete.getOrDefault(group, -1L);
     }
 
-    /** The protocol version of this release. */
-    public static final int PROTOCOL = 1;
-
     /** Copies the list. */
     public NodeStatus {
         committed = Map.copyOf(committed);
@@ -253,7 +246,6 @@ public record NodeStatus(
             List<Follower> followers,
             long term,
             @Nullable Voters configuration,
-
             @Nullable DataGroupLoad load) {
 
         /** Copies the list. */

@@ -32,7 +32,6 @@ class FormerMembersTest {
                 "",
                 "",
                 "",
-                NodeStatus.PROTOCOL,
                 "start",
                 NodeCondition.GOOD,
                 Map.of(),

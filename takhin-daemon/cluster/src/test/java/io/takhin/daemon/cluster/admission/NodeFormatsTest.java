@@ -72,7 +72,6 @@ class NodeFormatsTest {
                     "b:2",
                     "b:3",
                     "0.2.0",
-                    NodeStatus.PROTOCOL,
                     "s",
                     new NodeCondition(true, List.of(Problem.STORAGE_FULL.reason("full"))),
                     Map.of("data-0", 7L),

@@ -287,7 +287,6 @@ class PeerRegistryTest {
                 "",
                 "",
                 "",
-                NodeStatus.PROTOCOL,
                 node.start(),
                 NodeCondition.GOOD,
                 Map.of("data-0", committed),
