@@ -17,14 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Marks a directory with an incomplete restore by {@code restore.json}, so that the restore can be continued.
  * {@code node.json} marks a complete one.
  *
- * @param version version of the file, 2
  * @param manifest the key of the manifest that is restored
  * @param timeMs its time, in ms since the epoch
  * @param skipsDamage whether records may have been left out
  */
-public record UnfinishedRestore(int version, @Nullable String manifest, long timeMs, boolean skipsDamage) {
+public record UnfinishedRestore(@Nullable String manifest, long timeMs, boolean skipsDamage) {
 
-    private static final int VERSION = 2;
     private static final String FILE = "restore.json";
 
     /** Whether a directory has an incomplete restore. */
@@ -55,7 +53,7 @@ public record UnfinishedRestore(int version, @Nullable String manifest, long tim
                 DurableFiles.deleteTree(directory.resolve("logs"));
             }
         }
-        var mark = new UnfinishedRestore(VERSION, key.key(), key.timeMs(), input.skipsDamage());
+        var mark = new UnfinishedRestore(key.key(), key.timeMs(), input.skipsDamage());
         file(directory).write(mark);
     }
 

@@ -249,7 +249,7 @@ class DirectoryRestoreTest {
         // Given
         restore(whole(7, 2, Records.batch("a", "b")).get());
         new StateFile<>(directory.resolve("node.json"), NodeIdentity.class).delete();
-        UnfinishedRestore.file(directory).write(new UnfinishedRestore(2, key(7).key(), 7, false));
+        UnfinishedRestore.file(directory).write(new UnfinishedRestore(key(7).key(), 7, false));
         var later = Records.batch("c");
         later.putLong(later.position(), 10);
         var whole = whole(7, 11, Records.batch("a", "b"), later);
@@ -292,7 +292,7 @@ class DirectoryRestoreTest {
                             Files.readAllBytes(segment), batches.getFirst().remaining()));
         }
         new StateFile<>(directory.resolve("node.json"), NodeIdentity.class).delete();
-        UnfinishedRestore.file(directory).write(new UnfinishedRestore(2, key(7).key(), 7, false));
+        UnfinishedRestore.file(directory).write(new UnfinishedRestore(key(7).key(), 7, false));
         var input = whole(7, 11, batches.toArray(ByteBuffer[]::new)).get();
         var rehearsal = new RestoreRehearsal(input.point());
 

@@ -18,8 +18,6 @@ public final class HostedDataGroups {
     /** The name of the file. */
     public static final String FILE = "groups.json";
 
-    private static final int VERSION = 1;
-
     /** The number of former replicas that are listed. Data groups are numbered in the order of their creation. */
     private static final int LEFT_MAX = 32;
 
@@ -29,14 +27,12 @@ public final class HostedDataGroups {
     /**
      * The content of the file.
      *
-     * @param version version of the format
      * @param open the numbers of the data groups with a replica here
      * @param left those that had one earlier: their new replicas must not vote before they have caught up
      * @param forgottenBelow all data groups with a lower number count as left, although {@code left} may omit them
      * @param opening the group whose log is being created, if any
      */
     record Content(
-            int version,
             List<Integer> open,
             List<Integer> left,
             int forgottenBelow,
@@ -59,7 +55,7 @@ public final class HostedDataGroups {
                 file(directory)
                         .read()
                         .orElseGet(() -> new Content(
-                                VERSION, IntStream.range(0, dataGroups).boxed().toList(), List.of(), 0, null)));
+                                IntStream.range(0, dataGroups).boxed().toList(), List.of(), 0, null)));
     }
 
     /** Whether a node has other data groups than those that its cluster began with. */
@@ -89,14 +85,14 @@ public final class HostedDataGroups {
 
     /** Records that the files of a replica are about to be created; survives a power loss on return. */
     public synchronized void opening(int group) throws IOException {
-        content = new Content(VERSION, content.open, content.left, content.forgottenBelow, group);
+        content = new Content(content.open, content.left, content.forgottenBelow, group);
         write();
     }
 
     /** Records that the node has a replica, before it can acknowledge anything; survives a power loss on return. */
     public synchronized void opened(int group) throws IOException {
         if (!content.open.contains(group)) {
-            content = new Content(VERSION, with(content.open, group), content.left, content.forgottenBelow, null);
+            content = new Content(with(content.open, group), content.left, content.forgottenBelow, null);
             write();
         }
     }
@@ -106,7 +102,6 @@ public final class HostedDataGroups {
         var earlier = content.left.stream().filter(other -> other != group).toList();
         boolean isFull = earlier.size() >= LEFT_MAX;
         content = new Content(
-                VERSION,
                 content.open.stream().filter(open -> open != group).toList(),
                 with(isFull ? earlier.subList(1, earlier.size()) : earlier, group),
                 isFull ? Math.max(content.forgottenBelow, earlier.getFirst() + 1) : content.forgottenBelow,
