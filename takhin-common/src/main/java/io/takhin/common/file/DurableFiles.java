@@ -124,7 +124,8 @@ public final class DurableFiles {
         }
     }
 
-    private static Path directoryOf(Path file) throws IOException {
+    /** Returns the directory that contains a file. */
+    public static Path directoryOf(Path file) throws IOException {
         var directory = file.toAbsolutePath().getParent();
         if (directory == null) {
             throw new IOException(file + " is not a file in a directory");

@@ -3,6 +3,7 @@ package org.apache.ratis.server.impl;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.util.DurableWrites;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +35,7 @@ class VotesTest {
             var division = (RaftServerImpl) server.getDivision(GROUP);
             await("it leads", () -> division.getInfo().isLeaderReady());
             var obstacle = directory.resolve(GROUP.getUuid().toString()).resolve("current/raft-meta/file");
-            Files.delete(DurableWrites.directoryOf(obstacle));
+            Files.delete(DurableFiles.directoryOf(obstacle));
             Files.createDirectories(obstacle);
             division.changeToFollowerAndPersistMetadata(division.getState().getCurrentTerm(), false, "test")
                     .join();
@@ -45,7 +45,7 @@ class VotesTest {
 
             // When
             Files.delete(obstacle);
-            Files.delete(DurableWrites.directoryOf(obstacle));
+            Files.delete(DurableFiles.directoryOf(obstacle));
             Votes.writeAgain(division);
 
             // Then

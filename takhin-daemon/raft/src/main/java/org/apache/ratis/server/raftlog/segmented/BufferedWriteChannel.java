@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.takhin.common.file.DurableFiles;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import org.apache.ratis.io.CorruptedFileException;
-import org.apache.ratis.util.DurableWrites;
 import org.apache.ratis.util.function.CheckedBiFunction;
 import org.apache.ratis.util.function.CheckedConsumer;
 import org.jspecify.annotations.NullMarked;
@@ -98,7 +98,7 @@ final class BufferedWriteChannel implements Closeable {
             var log = reused
                     ? new BufferedWriteChannel(file, channel, created, buffer)
                     : startWith(file, channel, created, buffer);
-            DurableWrites.syncDirectory(DurableWrites.directoryOf(path));
+            DurableFiles.syncParent(path);
             SpareSegments.keep(path);
             return log;
         } catch (IOException e) {
@@ -118,7 +118,7 @@ final class BufferedWriteChannel implements Closeable {
     static BufferedWriteChannel startWith(File file, FileChannel channel, SegmentHeader header, ByteBuffer buffer)
             throws IOException {
         channel.position(0);
-        DurableWrites.writeFully(channel, header.closed(false).bytes());
+        DurableFiles.writeFully(channel, header.closed(false).bytes());
         channel.force(true);
         return new BufferedWriteChannel(file, channel, header.closed(false), buffer);
     }

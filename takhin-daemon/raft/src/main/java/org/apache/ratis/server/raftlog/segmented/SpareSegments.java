@@ -1,5 +1,6 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import io.takhin.common.file.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.ratis.util.DurableWrites;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +51,7 @@ public final class SpareSegments {
                 return false;
             }
             try (var channel = FileChannel.open(free.get(), StandardOpenOption.WRITE)) {
-                DurableWrites.writeFully(channel, header.bytes());
+                DurableFiles.writeFully(channel, header.bytes());
                 channel.force(true);
             }
             Files.move(free.get(), file, StandardCopyOption.ATOMIC_MOVE);
@@ -66,7 +66,7 @@ public final class SpareSegments {
     static void keep(Path file) {
         try {
             var spare = directory(file);
-            var closed = names(DurableWrites.directoryOf(file));
+            var closed = names(DurableFiles.directoryOf(file));
             if (closed.isEmpty()) {
                 return;
             }
@@ -86,8 +86,8 @@ public final class SpareSegments {
         }
     }
 
-    private static Path directory(Path file) {
-        return DurableWrites.directoryOf(file).resolveSibling(DIRECTORY);
+    private static Path directory(Path file) throws IOException {
+        return DurableFiles.directoryOf(file).resolveSibling(DIRECTORY);
     }
 
     private static Optional<Path> free(Path spare) throws IOException {
