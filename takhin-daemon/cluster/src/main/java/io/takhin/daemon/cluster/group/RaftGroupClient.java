@@ -89,11 +89,6 @@ public final class RaftGroupClient {
         return rejection.reason() == Reason.NOT_LEADER || rejection.reason() == Reason.NOT_READY;
     }
 
-    /** Proposes an entry; sent again only while it is certainly not in the log. */
-    public CompletableFuture<Outcome<byte[]>> send(ByteBuffer entry, Duration timeout) {
-        return send(List.of(entry), timeout);
-    }
-
     /**
      * Proposes an entry that consists of several buffers; a large entry is not copied as a whole. It is sent again only
      * while it is certainly not in the log.
