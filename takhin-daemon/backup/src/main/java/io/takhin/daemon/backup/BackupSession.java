@@ -15,7 +15,6 @@ import io.takhin.common.backup.write.BackupWriter;
 import io.takhin.common.backup.write.ClusterSource;
 import io.takhin.common.backup.write.GapLog;
 import io.takhin.common.backup.write.Upload;
-import io.takhin.common.model.TopicId;
 import io.takhin.common.store.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
@@ -255,25 +254,6 @@ final class BackupSession {
         }
         maintenance.repairs().stored(handled);
         return point;
-    }
-
-    /**
-     * Stores a restore point that may be the last to contain the topics in {@code deleted}, which are about to be
-     * deleted. Their objects are checked, because lost ones can be stored again only while the topics exist. The check
-     * comes second, because a slow or failing check must not keep the pending records from being stored.
-     */
-    void storeRestorePoint(String reason, Set<TopicId> deleted) throws IOException {
-        if (deleted.isEmpty()) {
-            storeRestorePoint(reason);
-            return;
-        }
-        // A delta would depend on earlier manifests, which may be damaged.
-        writer.restartChain();
-        var point = storeRestorePoint(reason);
-        maintenance.checkBeforeDeletion(point, deleted);
-        if (maintenance.repairs().isPending()) {
-            storeRestorePoint(reason);
-        }
     }
 
     /** The newest restore point, unless it is known or suspected to be damaged. */

@@ -8,7 +8,6 @@ import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Backend;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -71,15 +70,14 @@ final class Flushes {
 
     private static final class Waiting {
         final Set<String> reasons = new LinkedHashSet<>();
-        final Set<TopicId> deleted = new HashSet<>();
         final CompletableFuture<Void> stored = new CompletableFuture<>();
         long deadlineNanos = System.nanoTime();
     }
 
-    /** Stores a restore point with a reason, and checks the objects of the topics that are about to be deleted. */
+    /** Stores a restore point with a reason. */
     @FunctionalInterface
     interface Store {
-        void run(String reason, Set<TopicId> deleted) throws IOException;
+        void run(String reason) throws IOException;
     }
 
     /** Creates an instance. {@code wakeUp} makes the writer's thread call {@link #serve}. */
@@ -105,8 +103,7 @@ final class Flushes {
         var topic = Optional.ofNullable(request.topic()).flatMap(backend.metadata()::topic);
         var deleted = topic.filter(_ -> request.deletesTopic());
         deleted.ifPresent(known -> gaps.deleting(known.id(), known.name()));
-        // The backup is about to hold the only copy of a deleted topic, so a deletion always needs a check of the
-        // store.
+        // A deletion gets a restore point of its own, whose reason shows a later writer that there is no gap.
         boolean needsNew = topic.isEmpty() || (deleted.isPresent() && failure.isEmpty());
         var late = new BackupRequest.Flushed(
                 failure.orElse("timed out after " + request.waitMs() + " ms waiting for the backup"));
@@ -136,10 +133,7 @@ final class Flushes {
                         && !newest.get().map(RestorePoint::key).equals(seen.map(RestorePoint::key))) {
                     continue;
                 } else {
-                    awaited = join(
-                            request.reason(),
-                            deleted.map(TopicState::id).stream().toList(),
-                            deadline);
+                    awaited = join(request.reason(), deadline);
                     points++;
                 }
             }
@@ -215,11 +209,10 @@ final class Flushes {
         }
     }
 
-    private synchronized CompletableFuture<Void> join(String reason, Collection<TopicId> deleted, long deadlineNanos) {
+    private synchronized CompletableFuture<Void> join(String reason, long deadlineNanos) {
         if (waiting == null) {
             waiting = new Waiting();
         }
-        waiting.deleted.addAll(deleted);
         if (waiting.reasons.size() < REASONS_MAX) {
             waiting.reasons.add(reason);
         }
@@ -256,7 +249,7 @@ final class Flushes {
             serving = taken;
         }
         if (taken == null) {
-            store.run("", Set.of());
+            store.run("");
             trimmed.clear();
             synchronized (this) {
                 timedOut = null;
@@ -265,7 +258,7 @@ final class Flushes {
         }
         boolean stored = false;
         try {
-            store.run(String.join(", ", taken.reasons), taken.deleted);
+            store.run(String.join(", ", taken.reasons));
             stored = true;
         } finally {
             synchronized (this) {
@@ -276,7 +269,7 @@ final class Flushes {
                 taken.stored.complete(null);
             } else {
                 for (var reason : taken.reasons) {
-                    var _ = join(reason, taken.deleted, taken.deadlineNanos).whenComplete((_, failure) -> {
+                    var _ = join(reason, taken.deadlineNanos).whenComplete((_, failure) -> {
                         var _ = failure == null
                                 ? taken.stored.complete(null)
                                 : taken.stored.completeExceptionally(failure);

@@ -15,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -45,16 +44,8 @@ record StoreCheck(BackupSession.Cluster cluster, Repairs repairs, RandomGenerato
             repairs.found(String.valueOf(e.getMessage()));
             repairs.restartChain();
         }
-        checkObjects(reader.open(point.key().copy()), point, suspects, _ -> true);
-    }
-
-    /**
-     * Checks the objects of some partitions of a restore point. {@code selected} is tested right before each request
-     * for a partition, so it can end the check.
-     */
-    void checkObjects(BackupStore store, RestorePoint point, Set<String> suspects, Predicate<PartitionId> selected)
-            throws IOException {
-        var damaged = find(store, point, suspects, selected);
+        var store = reader.open(point.key().copy());
+        var damaged = find(store, point, suspects);
         if (!damaged.isEmpty()) {
             repairs.found(damaged.getFirst().text(point.metadata().names())
                     + (damaged.size() > 1 ? ", and " + (damaged.size() - 1) + " more objects" : ""));
@@ -69,9 +60,7 @@ record StoreCheck(BackupSession.Cluster cluster, Repairs repairs, RandomGenerato
         repairs.checked();
     }
 
-    private List<Damage> find(
-            BackupStore store, RestorePoint point, Set<String> suspects, Predicate<PartitionId> selected)
-            throws IOException {
+    private List<Damage> find(BackupStore store, RestorePoint point, Set<String> suspects) throws IOException {
         var damaged = new LinkedHashSet<Damage>();
         var sample = new ArrayList<Located>();
         long seen = 0;
@@ -80,7 +69,7 @@ record StoreCheck(BackupSession.Cluster cluster, Repairs repairs, RandomGenerato
         for (var id : point.metadata().topics().stream()
                 .flatMap(RestorePoint::partitionsOf)
                 .toList()) {
-            if (point.partition(id).objects().isEmpty() || !selected.test(id)) {
+            if (point.partition(id).objects().isEmpty()) {
                 continue;
             }
             var expanded = store.expand(id, point.partition(id));
@@ -100,9 +89,7 @@ record StoreCheck(BackupSession.Cluster cluster, Repairs repairs, RandomGenerato
         }
         long bytes = 0;
         for (int i = 0; i < sample.size() && bytes < SAMPLE_BYTES; i++) {
-            if (selected.test(sample.get(i).partition)) {
-                verify(store, sample.get(i).partition, sample.get(i).object).ifPresent(damaged::add);
-            }
+            verify(store, sample.get(i).partition, sample.get(i).object).ifPresent(damaged::add);
             bytes += sample.get(i).object.bytes();
         }
         return List.copyOf(damaged);

@@ -4,18 +4,14 @@ import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.Reports;
 import io.takhin.common.backup.RestorePoint;
-import io.takhin.common.model.TopicId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the full copy of one {@link BackupSession}: checks the store, has damage repaired, and deletes expired
@@ -27,11 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreMaintenance {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StoreMaintenance.class);
-
     private static final int CHECK_INTERVALS_MIN = 10;
     private static final Duration CHECK_INTERVAL_MAX = Duration.ofHours(6);
-    private static final Duration LAST_CHECK_TIMEOUT = Duration.ofSeconds(2);
 
     private final BackupSession.Cluster cluster;
     private final BackupSession.Settings settings;
@@ -151,28 +144,6 @@ final class StoreMaintenance {
                 : point.partitions().size();
         return Collections.min(List.of(
                 CHECK_INTERVAL_MAX, settings.interval().multipliedBy(Math.max(CHECK_INTERVALS_MIN, intervals))));
-    }
-
-    /**
-     * Checks and repairs the objects of topics that are about to be deleted, for up to {@link #LAST_CHECK_TIMEOUT}, on
-     * the session's thread. A failure makes the next regular check due at once.
-     */
-    void checkBeforeDeletion(RestorePoint point, Set<TopicId> deleted) {
-        var nanos = settings.nanos();
-        long deadlineNanos = nanos.getAsLong() + LAST_CHECK_TIMEOUT.toNanos();
-        try {
-            new StoreCheck(cluster, repairs, settings.random())
-                    .checkObjects(
-                            store,
-                            point,
-                            Set.of(),
-                            id -> deleted.contains(id.topicId()) && nanos.getAsLong() - deadlineNanos < 0);
-        } catch (IOException e) {
-            LOG.atWarn()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("the backup of a topic could not be checked before its deletion");
-            checkNanos = nanos.getAsLong();
-        }
     }
 
     /** Why the newest restore point may not be restorable; empty if nothing suggests that. */

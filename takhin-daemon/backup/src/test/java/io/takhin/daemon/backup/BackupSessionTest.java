@@ -169,23 +169,6 @@ class BackupSessionTest {
     }
 
     @Test
-    void storesLostObjectsOfATopicAgainBeforeItIsDeleted() throws IOException {
-        // Given
-        point("a");
-        store.lose(store.keys("/records/"));
-
-        // When
-        write("b");
-        session.storeRestorePoint(
-                GapLog.beforeDeleting("orders"), Set.of(cluster.id("orders", 0).topicId()));
-        var last = session.newest().orElseThrow();
-        cluster.delete("orders");
-
-        // Then
-        assertEquals(List.of("a", "b"), values(last));
-    }
-
-    @Test
     void reportsNoRestorePointUntilAStoreThatHasGoneBackInTimeIsRepaired() throws IOException {
         // Given
         point("a");
@@ -218,42 +201,6 @@ class BackupSessionTest {
 
         // Then
         assertEquals(List.of("a", "b"), values(point("b")));
-    }
-
-    @Test
-    void storesThePendingRecordsOfADeletedTopicInTimeOnASlowStore() throws IOException {
-        // Given more objects than can be read at 500 ms each
-        for (int i = 0; i < 31; i++) {
-            point("old");
-        }
-        write("pending");
-        store.delay = () -> cluster.elapsedMs += 500;
-        long startMs = cluster.elapsedMs;
-
-        // When
-        session.storeRestorePoint(
-                GapLog.beforeDeleting("orders"), Set.of(cluster.id("orders", 0).topicId()));
-
-        // Then the deletion, which waits for 10 s, has not gone ahead yet
-        assertTrue(cluster.elapsedMs - startMs < 10_000, cluster.elapsedMs - startMs + " ms");
-        assertEquals("pending", values(session.newest().orElseThrow()).getLast());
-    }
-
-    @Test
-    void storesThePendingRecordsOfADeletedTopicIfAnOlderObjectIsUnreadable() throws IOException {
-        // Given
-        point("a");
-        store.unreadable.addAll(store.keys("/records/"));
-        write("pending");
-
-        // When
-        session.storeRestorePoint(
-                GapLog.beforeDeleting("orders"), Set.of(cluster.id("orders", 0).topicId()));
-
-        // Then the next check is due at once, and fails
-        assertEquals(List.of("a", "pending"), values(session.newest().orElseThrow()));
-        assertTrue(session.maintenance().isDue());
-        assertThrows(IOException.class, session.maintenance()::run);
     }
 
     @Test

@@ -117,7 +117,7 @@ class FlushesTest {
 
     private void serve() {
         try {
-            flushes.serve((reason, _) -> points.add(new RestorePoint(
+            flushes.serve(reason -> points.add(new RestorePoint(
                     new ManifestKey(new FullCopy("c", WRITER, FullCopy.PLAIN), WRITER, 0, points.size(), 0, true),
                     new RestorePoint.Facts(0, 0, 0, reason, List.of(), null, List.of()),
                     Backup.metadataOf(backend.metadata()),
