@@ -137,8 +137,7 @@ class ClientProbeIT {
         int plain = listener("plain", local, local + ":PORT", "");
         listener("login", local, local + ":PORT", tls + "sasl-ssl");
         var mutualTls = tls + "ssl, tlsClientAuth: required, tlsClientCaFile: " + pair.certificate();
-        int mutual = listener("mutual", local, local + ":PORT", mutualTls);
-        listener("swapped", local, local + ":" + mutual, mutualTls);
+        listener("mutual", local, local + ":PORT", mutualTls);
         listener("published", "0.0.0.0", local + ":" + FreePorts.next(), "");
         listener("dead", local, local + ":" + FreePorts.next(), "");
         listener("crossed", local, local + ":" + plain, "");
@@ -154,13 +153,12 @@ class ClientProbeIT {
 
             // Then
             var reasons = health.problems().stream().map(Health.Reason::message).toList();
-            assertEquals(4, reasons.size(), reasons::toString);
+            assertEquals(3, reasons.size(), reasons::toString);
             assertTrue(reasons.get(0).contains("another node or listener answers there"), reasons::toString);
             assertTrue(reasons.get(1).contains("refused; correct kafka.listeners.dead.advertised"), reasons::toString);
             assertTrue(reasons.get(2).contains("the TLS certificate is invalid"), reasons::toString);
-            assertTrue(reasons.get(3).contains("another node or listener answers there"), reasons::toString);
             assertEquals(
-                    List.of("listener-crossed", "listener-dead", "listener-misnamed", "listener-swapped"),
+                    List.of("listener-crossed", "listener-dead", "listener-misnamed"),
                     metrics.checks().stream()
                             .filter(check -> !check.passed())
                             .map(NodeMetrics.Check::name)

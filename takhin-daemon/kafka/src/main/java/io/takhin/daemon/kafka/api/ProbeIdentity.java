@@ -17,9 +17,6 @@ public final class ProbeIdentity {
     /** The probe's client id, and its bearer token on listeners with SASL. Random for each process. */
     public static final String SECRET = "takhin-probe-" + UUID.randomUUID();
 
-    /** The application protocol that marks the probe's TLS handshakes. Random for each process, but not secret. */
-    public static final String TLS_PROTOCOL = "takhin-probe/" + UUID.randomUUID();
-
     /** The user that the token logs in as. Names of real users contain no colon. */
     public static final String USER = "takhin:probe";
 

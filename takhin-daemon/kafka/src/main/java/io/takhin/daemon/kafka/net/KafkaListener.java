@@ -171,7 +171,7 @@ final class KafkaListener implements AutoCloseable {
                 slowRequests,
                 quotas);
         probeRequests = starter::probeRequests;
-        var channels = new ServerChannels(security, registry::versions, starter::probeArrived);
+        var channels = new ServerChannels(security, registry::versions);
         for (int i = 0; i < limits.processors(); i++) {
             var renewable = new RenewableChannels(channels);
             processors.add(

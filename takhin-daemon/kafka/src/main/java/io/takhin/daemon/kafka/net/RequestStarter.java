@@ -132,7 +132,7 @@ final class RequestStarter {
             if (!ProbeIdentity.permits(parsed.request())) {
                 throw new IOException("the client probe may not send " + header.apiKey());
             }
-            probeArrived();
+            probeRequests.incrementAndGet();
         } else if (header.apiKey() != ApiKeys.API_VERSIONS && connection.isDueForNote(System.nanoTime())) {
             noteAnonymous(channel, header);
         }
@@ -144,11 +144,6 @@ final class RequestStarter {
                 || responseBytes > QUICK_RESPONSE_BYTES
                 || registry.takesLong(parsed.request());
         return Optional.of(new Exchange(connection, parsed, pipelined, slow, frame, responseBytes));
-    }
-
-    /** Counts a request or a TLS handshake of the client probe. Thread-safe. */
-    void probeArrived() {
-        probeRequests.incrementAndGet();
     }
 
     /** The number of requests that this process's client probe has sent to the listener. Thread-safe. */

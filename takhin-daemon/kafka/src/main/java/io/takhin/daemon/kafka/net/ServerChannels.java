@@ -31,10 +31,8 @@ final class ServerChannels {
     private final ListenerSecurity security;
     private final Supplier<ApiVersionCollection> served;
     private final CredentialCache credentials;
-    private final Runnable probeArrived;
 
-    ServerChannels(ListenerSecurity security, Supplier<ApiVersionCollection> served, Runnable probeArrived) {
-        this.probeArrived = probeArrived;
+    ServerChannels(ListenerSecurity security, Supplier<ApiVersionCollection> served) {
         this.security = security;
         this.served = served;
         var users = security.users();
@@ -48,9 +46,7 @@ final class ServerChannels {
      */
     static void check(ListenerSecurity security) {
         try {
-            new ServerChannels(security, () -> new ApiVersionCollection(), () -> {})
-                    .builder()
-                    .close();
+            new ServerChannels(security, ApiVersionCollection::new).builder().close();
         } catch (KafkaException e) {
             Throwable first = e;
             while (first.getCause() != null) {
@@ -85,9 +81,6 @@ final class ServerChannels {
     AbstractConfig configs(Map<String, Object> tls) {
         var configs = new HashMap<>(security.configs());
         configs.putAll(tls);
-        if ("required".equals(configs.get(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG))) {
-            configs.putAll(ProbedHandshakes.configs(probeArrived));
-        }
         configs.put(BrokerSecurityConfigs.SASL_SERVER_MAX_RECEIVE_SIZE_CONFIG, LOGIN_BYTES_MAX);
         // Kafka would reject a new certificate with other names. The operator has replaced the files on purpose.
         configs.put(BrokerSecurityConfigs.SSL_ALLOW_DN_CHANGES_CONFIG, true);

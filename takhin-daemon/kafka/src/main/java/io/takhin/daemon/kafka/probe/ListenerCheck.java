@@ -41,7 +41,7 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 /**
  * Connects to one Kafka listener of this node as a new client does: TCP to the advertised address, TLS, a SASL login,
  * ApiVersions, Metadata and FindCoordinator. The node has no client certificate, so on a listener that requires one the
- * check ends after the server's certificate, and the listener recognizes the handshake instead of a request.
+ * check ends after the server's certificate.
  *
  * @param advertised the address that the listener advertises
  * @param port the port that it is bound to
@@ -118,31 +118,26 @@ public record ListenerCheck(
 
     private void check(HostPort address, boolean checkHost) throws IOException, ProbeException {
         try (var connection = ProbeConnection.open(address)) {
-            long before = arrived.getAsLong();
             if (listener.protocol().withTls()) {
                 boolean needsCertificate = listener.tlsClientAuth() == KafkaConfig.ClientAuth.REQUIRED;
                 connection.startTls(checkHost, needsCertificate);
                 if (needsCertificate) {
-                    requireArrival(before, address);
                     return;
                 }
             }
+            long before = arrived.getAsLong();
             connection.call(new ApiVersionsRequest.Builder().build(), ApiVersionsResponse.class);
             if (listener.protocol().usesSasl() && !logIn(connection)) {
                 throw foreign(address);
             }
             connection.call(new MetadataRequest.Builder(List.of(), false).build(), MetadataResponse.class);
-            requireArrival(before, address);
+            if (arrived.getAsLong() == before) {
+                throw foreign(address);
+            }
             // Skip FindCoordinator while the topic is missing, because the request would create it.
             if (state.metadata().topic(Topic.GROUP_METADATA_TOPIC_NAME).isPresent()) {
                 findCoordinator(connection, address);
             }
-        }
-    }
-
-    private void requireArrival(long before, HostPort address) throws ProbeException {
-        if (arrived.getAsLong() == before) {
-            throw foreign(address);
         }
     }
 

@@ -83,9 +83,6 @@ final class ProbeConnection implements AutoCloseable {
             var tls = (SSLSocket) context.getSocketFactory().createSocket(tcp, address.host(), address.port(), true);
             var parameters = tls.getSSLParameters();
             parameters.setEndpointIdentificationAlgorithm(checkHost ? "HTTPS" : null);
-            if (stopAtCertificate) {
-                parameters.setApplicationProtocols(new String[] {ProbeIdentity.TLS_PROTOCOL});
-            }
             tls.setSSLParameters(parameters);
             socket = tls;
             tls.startHandshake();
