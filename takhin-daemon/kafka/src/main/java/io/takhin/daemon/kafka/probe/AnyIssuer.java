@@ -24,8 +24,6 @@ final class AnyIssuer implements X509TrustManager {
     /** RFC 5280 §4.2.1.3. */
     private static final int DIGITAL_SIGNATURE = 0;
 
-    private static final int KEY_CERT_SIGN = 5;
-
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
         var own = chain[0];
@@ -44,14 +42,9 @@ final class AnyIssuer implements X509TrustManager {
             }
         }
         for (int i = 1; i < chain.length; i++) {
-            checkSignature(chain[i - 1], chain[i]);
             // Clients use their own copy of a root, which may have been renewed.
             if (!isRoot(chain[i])) {
                 checkIntermediate(chain[i]);
-                if (chain[i].getBasicConstraints() < i - 1) {
-                    throw new CertificateException(
-                            chain[i].getSubjectX500Principal() + " in its chain may not have that many CAs below it");
-                }
             }
         }
         checkPath(chain);
@@ -61,7 +54,7 @@ final class AnyIssuer implements X509TrustManager {
         return certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
     }
 
-    /** Leaves the rest, such as name constraints and unknown critical extensions, to the JDK (RFC 5280 §6.1). */
+    /** Leaves signatures, the constraints of CAs and unknown critical extensions to the JDK (RFC 5280 §6.1). */
     private static void checkPath(X509Certificate[] chain) throws CertificateException {
         if (chain.length < 2) {
             return;
@@ -82,26 +75,7 @@ final class AnyIssuer implements X509TrustManager {
         return purposes == null || purposes.contains(SERVER_AUTH);
     }
 
-    /** Clients tolerate a chain in another order, so only a certificate with the issuer's name is checked. */
-    private static void checkSignature(X509Certificate certificate, X509Certificate next) throws CertificateException {
-        if (certificate.getIssuerX500Principal().equals(next.getSubjectX500Principal())) {
-            try {
-                certificate.verify(next.getPublicKey());
-            } catch (GeneralSecurityException e) {
-                throw new CertificateException(
-                        "it is not signed by the key of the CA " + next.getSubjectX500Principal() + " in its chain", e);
-            }
-        }
-    }
-
     private static void checkIntermediate(X509Certificate certificate) throws CertificateException {
-        var usage = certificate.getKeyUsage();
-        if (certificate.getBasicConstraints() < 0
-                || !isForServers(certificate)
-                || (usage != null && !usage[KEY_CERT_SIGN])) {
-            throw new CertificateException(
-                    certificate.getSubjectX500Principal() + " in its chain is not a CA for servers");
-        }
         try {
             certificate.checkValidity();
         } catch (CertificateException e) {
