@@ -1,7 +1,6 @@
 package io.takhin.cli.run;
 
 import io.takhin.cli.command.Catalogue;
-import io.takhin.cli.command.GlobalOptions;
 import java.util.List;
 import java.util.Map;
 
@@ -16,10 +15,5 @@ record Line(Catalogue.Entry entry, Map<String, List<String>> options, List<List<
     /** The words of an option, empty if it was not given. */
     List<String> option(String name) {
         return options.getOrDefault(name, List.of());
-    }
-
-    /** Whether help is requested. */
-    boolean asksForHelp() {
-        return options.containsKey(GlobalOptions.HELP.name());
     }
 }

@@ -1,10 +1,14 @@
 package io.takhin.s3;
 
+import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import io.takhin.common.store.ObjectStore;
 import io.takhin.common.store.StoredObject;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -34,11 +38,18 @@ final class S3Store implements ObjectStore {
     @Override
     public void put(String key, List<ByteBuffer> content) throws IOException {
         long bytes = content.stream().mapToLong(ByteBuffer::remaining).sum();
-        var body = RequestBody.fromContentProvider(() -> new BufferStream(content), bytes, "application/octet-stream");
+        var body = RequestBody.fromContentProvider(() -> stream(content), bytes, "application/octet-stream");
         failures.check(
                 "PutObject",
                 key,
                 () -> client.putObject(put -> put.bucket(bucket.name()).key(bucket.prefix() + key), body));
+    }
+
+    /** Reads buffers one after the other, without changing their positions. */
+    private static InputStream stream(List<ByteBuffer> buffers) {
+        return new SequenceInputStream(Collections.enumeration(buffers.stream()
+                .map(buffer -> new ByteBufferBackedInputStream(buffer.duplicate()))
+                .toList()));
     }
 
     @Override

@@ -28,10 +28,4 @@ public record TopicMetrics(
         @Doc("Bytes of batches read from the node.") long bytesOut,
 
         @Doc("Size of the segments of the partitions that the node leads, in bytes.")
-        long ledBytes) {
-
-    /** Bytes appended and read since the node's start. */
-    public long bytes() {
-        return bytesIn + bytesOut;
-    }
-}
+        long ledBytes) {}
