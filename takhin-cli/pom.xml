@@ -79,6 +79,13 @@
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
     </dependency>
+    <!-- The harness that runs nodes in processes. -->
+    <dependency>
+      <groupId>io.takhin</groupId>
+      <artifactId>takhin-app</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.takhin</groupId>
       <artifactId>takhin-testing</artifactId>

@@ -3,8 +3,9 @@ package io.takhin.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.cli.fake.DevNode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.Tool;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ class ClientPackageIT {
     @TempDir
     private static Path directory;
 
-    private static DevNode node;
+    private static ProcessCluster node;
     private static List<String> program;
 
     @BeforeAll
@@ -66,13 +67,14 @@ class ClientPackageIT {
         program = isRoot()
                 ? List.of("unshare", "-m", "sh", "-c", WITHOUT_PROC, "sh", takhin.toString())
                 : List.of(takhin.toString());
-        node = new DevNode(directory, Map.of());
+        node = CliNodes.startDev(directory, Map.of());
     }
 
     @AfterAll
-    static void stop() throws InterruptedException {
+    static void stop() {
         if (node != null) {
-            node.stop();
+            node.terminate(1);
+            node.close();
         }
     }
 
@@ -115,7 +117,7 @@ class ClientPackageIT {
                 .env("PATH", directory.resolve("a package/bin") + ":/usr/bin:/bin")
                 .env("JAVA_HOME", java)
                 .env("LD_LIBRARY_PATH", java + "/lib") // Java finds its libraries through /proc
-                .env("TAKHIN_BOOTSTRAP", node.address())
+                .env("TAKHIN_BOOTSTRAP", node.admin(1))
                 .run(input);
     }
 

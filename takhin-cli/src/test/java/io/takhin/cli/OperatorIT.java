@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.cli.client.Connections;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.CliRun;
-import io.takhin.cli.fake.DevNode;
 import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.cli.user.LoginFiles;
 import io.takhin.cli.user.SavedLogin;
@@ -21,6 +21,7 @@ import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.TokenList;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicList;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ class OperatorIT {
     @TempDir
     private static Path directory;
 
-    private static DevNode node;
+    private static ProcessCluster node;
     private static String address;
     private static HttpAdminClient client;
 
@@ -69,19 +70,20 @@ class OperatorIT {
 
     @BeforeAll
     static void start() throws IOException {
-        node = new DevNode(
+        node = CliNodes.startDev(
                 directory,
                 Map.of("TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext", "TAKHIN_GROUPS_SHARE_LOCK_DURATION", "9s"));
-        address = node.address();
+        address = node.admin(1);
         client = new HttpAdminClient(List.of(Endpoint.parse(address)));
         client.call(
                 AdminMethods.TOPIC_CREATE, new TopicCreate.Request("orders", 1, 0, Map.of(), false, false), DEADLINE);
     }
 
     @AfterAll
-    static void stop() throws InterruptedException {
+    static void stop() {
         client.close();
-        node.stop();
+        node.terminate(1);
+        node.close();
     }
 
     private static ProcessBuilder builder(List<String> words) {

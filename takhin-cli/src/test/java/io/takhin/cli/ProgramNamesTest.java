@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.takhin.daemon.MainClasses;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -20,9 +20,8 @@ class ProgramNamesTest {
     @Test
     void theNameOfAClassSaysWhichKindOfGroupItMeans() {
         // Given
-        var program = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
-                .importPackages("io.takhin");
+        var program =
+                new ClassFileImporter().withImportOption(new MainClasses()).importPackages("io.takhin");
 
         // When
         var unqualified = program.stream()

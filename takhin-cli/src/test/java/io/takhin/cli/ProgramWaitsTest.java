@@ -6,8 +6,8 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.takhin.common.Pause;
+import io.takhin.daemon.MainClasses;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
@@ -51,7 +51,7 @@ class ProgramWaitsTest {
     void onlyTheListedClassesWaitForATime() {
         // Given
         var program = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(new MainClasses())
                 .withImportOption(location -> !location.contains("/io/takhin/testing/"))
                 .importPackages("io.takhin");
 

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.cli.client.Connections;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.CliRun;
-import io.takhin.cli.fake.Daemons;
-import io.takhin.cli.fake.DevNode;
 import io.takhin.cli.fake.ProgramCommand;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.FakeProvider;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,12 +42,12 @@ class ProviderLoginIT {
     @AutoClose
     private static FakeProvider provider;
 
-    private static DevNode node;
+    private static ProcessCluster node;
 
     @BeforeAll
     static void start() throws IOException {
         provider = FakeProvider.start();
-        node = new DevNode(
+        node = CliNodes.startDev(
                 home,
                 Map.of(
                         "TAKHIN_KAFKA_PROTOCOL",
@@ -75,8 +75,9 @@ class ProviderLoginIT {
     }
 
     @AfterAll
-    static void stop() throws InterruptedException {
-        node.stop();
+    static void stop() {
+        node.terminate(1);
+        node.close();
     }
 
     private static CliRun cli() {
@@ -85,7 +86,7 @@ class ProviderLoginIT {
     }
 
     private static String asRoot(String... words) {
-        return succeed(Daemons.root(home.resolve("data")), words);
+        return succeed(CliNodes.root(home.resolve("data")), words);
     }
 
     private static String succeed(String... words) {
@@ -104,7 +105,7 @@ class ProviderLoginIT {
     }
 
     private static void context(String name, String... options) {
-        succeed(Stream.concat(Stream.of("context", "add", name, "--bootstrap", node.address()), Stream.of(options))
+        succeed(Stream.concat(Stream.of("context", "add", name, "--bootstrap", node.admin(1)), Stream.of(options))
                 .toArray(String[]::new));
     }
 
@@ -201,7 +202,7 @@ class ProviderLoginIT {
 
         // When
         for (var user : List.of("joe", "joe", "ann")) {
-            succeed("login", user, "--yes", "--password-file", password, "--bootstrap", node.address());
+            succeed("login", user, "--yes", "--password-file", password, "--bootstrap", node.admin(1));
         }
 
         // Then: a hash is compared although the cluster is known
@@ -214,9 +215,9 @@ class ProviderLoginIT {
                 "--password-file",
                 password,
                 "--bootstrap",
-                node.address());
+                node.admin(1));
         assertEquals(1, asRoot("token", "list", "-o", "name").lines().count());
-        assertEquals("logged out ann\n", succeed("logout", "--bootstrap", node.address()));
+        assertEquals("logged out ann\n", succeed("logout", "--bootstrap", node.admin(1)));
         assertEquals("", asRoot("token", "list", "-o", "name"));
     }
 

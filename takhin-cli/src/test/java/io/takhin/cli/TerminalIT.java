@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.cli.fake.DevNode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.cli.fake.TerminalWindow;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.client.Endpoint;
-import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDelete;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,13 +39,13 @@ class TerminalIT {
     @TempDir
     private static Path directory;
 
-    private static DevNode node;
+    private static ProcessCluster node;
     private static TerminalWindow window;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        node = new DevNode(directory, Map.of());
-        try (var client = new HttpAdminClient(List.of(Endpoint.parse(node.address())))) {
+        node = CliNodes.startDev(directory, Map.of());
+        try (var client = node.client(1)) {
             for (var topic : List.of("events", LONG_NAME)) {
                 client.call(
                         AdminMethods.TOPIC_CREATE,
@@ -62,7 +61,7 @@ class TerminalIT {
                 directory,
                 80,
                 24,
-                "export HOME='" + directory + "' TAKHIN_BOOTSTRAP=" + node.address() + " PS1='$ ' LC_ALL=C.UTF-8\n"
+                "export HOME='" + directory + "' TAKHIN_BOOTSTRAP=" + node.admin(1) + " PS1='$ ' LC_ALL=C.UTF-8\n"
                         + "export PATH=\"$HOME:$PATH\"\n"
                         + "unset NO_COLOR COLUMNS ENV XDG_CACHE_HOME XDG_CONFIG_HOME TAKHIN_CONTEXT\n"
                         + "exec sh -i\n");
@@ -75,7 +74,8 @@ class TerminalIT {
             window.close();
         }
         if (node != null) {
-            node.stop();
+            node.terminate(1);
+            node.close();
         }
     }
 
@@ -111,7 +111,7 @@ class TerminalIT {
         window.await("every 2s, Ctrl-C ends\nevents\n");
 
         // When
-        try (var client = new HttpAdminClient(List.of(Endpoint.parse(node.address())))) {
+        try (var client = node.client(1)) {
             var request = new TopicCreate.Request("added", 1, 0, Map.of(), false, false);
             client.call(AdminMethods.TOPIC_CREATE, request, DEADLINE);
             window.await("every 2s, Ctrl-C ends\nadded\nevents\n");

@@ -1,5 +1,7 @@
 package io.takhin.cli.backup;
 
+import static io.takhin.cli.fake.CliNodes.cli;
+import static io.takhin.cli.fake.CliNodes.startUnhealthy;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.CliRun;
-import io.takhin.cli.fake.Daemons;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
@@ -19,6 +21,7 @@ import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserLogin;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicSummary;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +66,7 @@ class BackupCreateIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     @Test
     void makesANewClusterOfASavedOne() throws Exception {
@@ -97,7 +100,7 @@ class BackupCreateIT {
                         files.filter(file -> file.toString().endsWith(".partial"))
                                 .toList());
             }
-            assertEquals(ExitCode.CONFLICT, daemons.cli(1).run("backup", "create", saved.toString()));
+            assertEquals(ExitCode.CONFLICT, cli(daemons, 1).run("backup", "create", saved.toString()));
             restoreRefuses(piped);
 
             // When: restored from a pipe as a new cluster with one node, to which another is added
@@ -107,7 +110,7 @@ class BackupCreateIT {
             boolean untouched = !Files.exists(restored);
             var real = restore(piped, restored, words);
             daemons.startRestored(4, restored);
-            daemons.startNewcomer(5, directory.resolve("second"));
+            startUnhealthy(daemons, 5, directory.resolve("second"));
             run("", 4, "add-voter", "5", daemons.raft(5), "--timeout", "90s");
             run("", 5, "wait", "ready", "--timeout", "30s");
 
@@ -167,7 +170,7 @@ class BackupCreateIT {
                 }
                 assertDoesNotThrow(
                         () -> admin.alterPartitionReassignments(targets).all().get());
-                Daemons.await(
+                daemons.await(
                         "the end of the moves",
                         () -> assertDoesNotThrow(() -> admin.listPartitionReassignments(targets.keySet())
                                         .reassignments()
@@ -191,7 +194,7 @@ class BackupCreateIT {
             runAsRoot(first, "", List.of("acl", "allow", "shop", "read", "orders"));
             runAsRoot(first, "", List.of("security", "enable", "--yes"));
             runAsRoot(first, "", List.of("quota", "set", "--user", "shop", "producer_byte_rate=1MiB"));
-            assertEquals(ExitCode.UNAUTHORIZED, daemons.cli(1).run("backup", "create", "-"));
+            assertEquals(ExitCode.UNAUTHORIZED, cli(daemons, 1).run("backup", "create", "-"));
             var saved = runAsRoot(first, "", List.of("backup", "create", "-"));
 
             // When
@@ -203,17 +206,17 @@ class BackupCreateIT {
             daemons.startRestored(4, restored);
 
             // Then
-            assertEquals(ExitCode.UNAUTHORIZED, daemons.cli(4).run("topic", "list"));
+            assertEquals(ExitCode.UNAUTHORIZED, cli(daemons, 4).run("topic", "list"));
             assertInstanceOf(TopicAuthorizationException.class, failureOfAnonymousClient());
 
             assertTrue(runAsRoot(restored, "", List.of("quota", "list")).out().contains("shop"));
             assertEquals(List.of("orders"), topicsOf("shop"));
-            assertEquals(ExitCode.UNAUTHORIZED, daemons.cli(4).run("topic", "list"));
+            assertEquals(ExitCode.UNAUTHORIZED, cli(daemons, 4).run("topic", "list"));
         }
     }
 
     private static CliRun runAsRoot(Path data, String input, List<String> words) {
-        var cli = Daemons.root(data).in(input);
+        var cli = CliNodes.root(data).in(input);
         assertEquals(ExitCode.OK, cli.run(words.toArray(String[]::new)), () -> words + ": " + cli.err());
         return cli;
     }
@@ -260,14 +263,14 @@ class BackupCreateIT {
         var words = new ArrayList<>(List.of(
                 "backup", "restore", "-", "--id", "4", "--raft", "127.0.0.1:7000", "--data-dir", target.toString()));
         words.addAll(List.of(more));
-        return daemons.cli(1).in(new ByteArrayInputStream(archive)).run(words.toArray(String[]::new));
+        return cli(daemons, 1).in(new ByteArrayInputStream(archive)).run(words.toArray(String[]::new));
     }
 
     private String restore(byte[] archive, Path target, List<String> words, String... more) {
         var all = new ArrayList<>(words);
         all.addAll(List.of("--data-dir", target.toString()));
         all.addAll(List.of(more));
-        var cli = daemons.cli(1).in(archive);
+        var cli = cli(daemons, 1).in(archive);
         assertEquals(ExitCode.OK, cli.run(all.toArray(String[]::new)), cli.err());
         return cli.out();
     }
@@ -312,7 +315,7 @@ class BackupCreateIT {
     }
 
     private byte[] bytes(String input, int node, String... words) {
-        CliRun cli = daemons.cli(node).in(input);
+        CliRun cli = cli(daemons, node).in(input);
         assertEquals(ExitCode.OK, cli.run(words), () -> String.join(" ", words) + ": " + cli.err());
         return cli.outBytes();
     }

@@ -1,5 +1,7 @@
 package io.takhin.cli.backup;
 
+import static io.takhin.cli.fake.CliNodes.cli;
+import static io.takhin.cli.fake.CliNodes.startUnhealthy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,12 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.backup.BackupLoad.Write;
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.store.ObjectStores;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.S3Server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,7 +73,7 @@ class BackupRestoreIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
     private final Random random = new Random(SEED);
 
     /** A fault and the writes after it; times are in ms since the epoch. */
@@ -164,7 +167,7 @@ class BackupRestoreIT {
                 period("store away", () -> {
                     store.fail(S3Server.Fault.DOWN);
                     pass(AWAY_SECONDS);
-                    assertEquals(ExitCode.CONDITION_FALSE, daemons.cli(1).run("backup", "status"));
+                    assertEquals(ExitCode.CONDITION_FALSE, cli(daemons, 1).run("backup", "status"));
                     store.heal();
                 }),
                 period("uploads cut", () -> {
@@ -186,7 +189,7 @@ class BackupRestoreIT {
                     daemons.kill(3);
                     run(1, "wait", "leader", "--timeout", "2m");
                     run(1, "remove-server", "3", "--yes", "--timeout", "2m");
-                    daemons.startNewcomer(3, directory.resolve("node-3-empty"));
+                    startUnhealthy(daemons, 3, directory.resolve("node-3-empty"));
                     run(1, "add-voter", "3", daemons.raft(3), "--timeout", "2m");
                     run(1, "leader", "transfer", "3");
                 }));
@@ -217,7 +220,7 @@ class BackupRestoreIT {
             run(1, "topic", "create", "orders", "--partitions", "2");
             var lines = "order 1\norder 2\n";
             for (var partition : List.of("0", "1")) {
-                assertEquals(ExitCode.OK, daemons.cli(1).in(lines).run("produce", "orders", "--partition", partition));
+                assertEquals(ExitCode.OK, cli(daemons, 1).in(lines).run("produce", "orders", "--partition", partition));
             }
             awaitBackup(url, System.currentTimeMillis(), "--key-file", key);
             daemons.close();
@@ -231,7 +234,7 @@ class BackupRestoreIT {
                 assertFalse(
                         Files.readString(object, StandardCharsets.ISO_8859_1).contains("order"), object::toString);
             }
-            assertEquals(ExitCode.USAGE, daemons.cli(2).run(restore.toArray(String[]::new)));
+            assertEquals(ExitCode.USAGE, cli(daemons, 2).run(restore.toArray(String[]::new)));
 
             // When
             restore.addAll(List.of("--key-file", key));
@@ -239,7 +242,7 @@ class BackupRestoreIT {
             run(2, restore.toArray(String[]::new));
             daemons.startRestored(2, data);
             for (int node : List.of(3, 4)) {
-                daemons.startNewcomer(node, directory.resolve("node-" + node));
+                startUnhealthy(daemons, node, directory.resolve("node-" + node));
                 run(2, "add-voter", String.valueOf(node), daemons.raft(node), "--timeout", "2m");
             }
             daemons.kill(2);
@@ -315,9 +318,9 @@ class BackupRestoreIT {
                     "--config",
                     "message.timestamp.before.max.ms=1");
             assertEquals(
-                    ExitCode.OK, daemons.cli(1).in("trimmed\nfirst\nsecond\n").run("produce", "stamped"));
+                    ExitCode.OK, cli(daemons, 1).in("trimmed\nfirst\nsecond\n").run("produce", "stamped"));
             run(1, "topic", "trim", "stamped", "--to", "1", "--yes");
-            assertEquals(ExitCode.OK, daemons.cli(1).in("third\n").run("produce", "stamped"));
+            assertEquals(ExitCode.OK, cli(daemons, 1).in("third\n").run("produce", "stamped"));
             var records = run(1, "consume", "stamped", "--to", "end", "-f", "%T %v\\n");
 
             // When
@@ -426,7 +429,7 @@ class BackupRestoreIT {
         while (storedMs < timeMs + 1000) {
             assertTrue(System.nanoTime() < deadline, "the backup is stored until " + storedMs + ", not " + timeMs);
             var _ = new CountDownLatch(1).await(200, TimeUnit.MILLISECONDS);
-            var cli = daemons.cli(1);
+            var cli = cli(daemons, 1);
             cli.run(list);
             var newest = NEWEST.matcher(cli.out());
             storedMs = newest.find() ? Long.parseLong(newest.group(1)) : 0;
@@ -434,7 +437,7 @@ class BackupRestoreIT {
     }
 
     private String run(int node, String... words) {
-        var cli = daemons.cli(node);
+        var cli = cli(daemons, node);
         assertEquals(ExitCode.OK, cli.run(words), () -> String.join(" ", words) + ": " + cli.err());
         return cli.out();
     }

@@ -1,15 +1,17 @@
 package io.takhin.cli.backup;
 
+import static io.takhin.cli.fake.CliNodes.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.CliRun;
-import io.takhin.cli.fake.Daemons;
 import io.takhin.common.backup.BackupInput;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.Catalog;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.store.ObjectStores;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -41,7 +43,7 @@ class BackupSizeIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     @Test
     void savesAndRestoresEveryRecordOfManyTopics() throws Exception {
@@ -94,7 +96,7 @@ class BackupSizeIT {
 
     private void run(String... words) throws IOException {
         timed(words[0] + " " + words[1], () -> {
-            CliRun cli = daemons.cli(1);
+            CliRun cli = cli(daemons, 1);
             assertEquals(ExitCode.OK, cli.run(words), () -> String.join(" ", words) + ": " + cli.err());
         });
     }

@@ -1,17 +1,20 @@
 package io.takhin.cli.backup;
 
+import static io.takhin.cli.fake.CliNodes.cli;
+import static io.takhin.cli.fake.CliNodes.startStandalone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.common.backup.BackupInput;
 import io.takhin.common.backup.BackupReader;
 import io.takhin.common.backup.Catalog;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.store.ObjectStores;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -44,7 +47,7 @@ class DamagedNodeBackupIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     @BeforeEach
     void leaveTheDamageForTheBackupToFind() {
@@ -78,7 +81,7 @@ class DamagedNodeBackupIT {
         // Then
         assertFirstBackupIsComplete();
         assertTrue(reports("logs-lost"));
-        daemons.cli(1).run("health", "--acknowledge");
+        cli(daemons, 1).run("health", "--acknowledge");
         assertFalse(reports("logs-lost"));
     }
 
@@ -87,7 +90,7 @@ class DamagedNodeBackupIT {
     void failsWithoutAnotherReplica(boolean standalone) throws IOException {
         // Given
         if (standalone) {
-            daemons.startStandalone(1, data());
+            startStandalone(daemons, 1, data());
         } else {
             daemons.startVoters(directory, 1);
         }
@@ -108,9 +111,9 @@ class DamagedNodeBackupIT {
 
         // When
         if (standalone) {
-            daemons.terminateStandalone();
+            daemons.terminate(1);
             emptyLogs();
-            daemons.startStandalone(1, data());
+            startStandalone(daemons, 1, data());
         } else {
             run("snapshot", "create");
             restartWithEmptyLogs();
@@ -123,7 +126,7 @@ class DamagedNodeBackupIT {
 
     private void assertBackupFails(String topic) {
         var archive = directory.resolve("backup.zip");
-        var cli = daemons.cli(1);
+        var cli = cli(daemons, 1);
         assertNotEquals(ExitCode.OK, cli.run("backup", "create", archive.toString(), "--timeout", "5s"));
         assertTrue(cli.err().contains(topic), cli::err);
         assertFalse(Files.exists(archive));
@@ -134,7 +137,7 @@ class DamagedNodeBackupIT {
         long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (true) {
             var target = Files.createTempDirectory(directory, "backup");
-            var cli = daemons.cli(1);
+            var cli = cli(daemons, 1);
             if (cli.run("backup", "create", target.toString()) == ExitCode.OK) {
                 for (var topic : TOPICS) {
                     assertEquals(RECORDS, stored(target, topic), topic);
@@ -166,7 +169,7 @@ class DamagedNodeBackupIT {
     private void fill(String topic, String replicas) {
         run("topic", "create", topic, "-p", "1", "-r", replicas, "--config", "cleanup.policy=" + topic);
         for (int n = 0; n < RECORDS.size(); n++) {
-            var cli = daemons.cli(1).in("{\"key\":{\"utf8\":\"k%d\"},\"value\":{\"utf8\":\"v%d\"}}\n".formatted(n, n));
+            var cli = cli(daemons, 1).in("{\"key\":{\"utf8\":\"k%d\"},\"value\":{\"utf8\":\"v%d\"}}\n".formatted(n, n));
             assertEquals(ExitCode.OK, cli.run("produce", topic, "-f", "jsonl"), cli::err);
         }
     }
@@ -200,14 +203,14 @@ class DamagedNodeBackupIT {
     }
 
     private boolean reports(String code) {
-        var cli = daemons.cli(1);
+        var cli = cli(daemons, 1);
         cli.run("health", "-o", "json");
         assertTrue(cli.out().contains("\"healthy\""), cli::err);
         return cli.out().contains("\"" + code + "\"");
     }
 
     private void run(String... words) {
-        var cli = daemons.cli(1);
+        var cli = cli(daemons, 1);
         assertEquals(ExitCode.OK, cli.run(words), () -> cli.out() + cli.err());
     }
 }

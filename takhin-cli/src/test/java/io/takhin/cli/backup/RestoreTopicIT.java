@@ -1,15 +1,15 @@
 package io.takhin.cli.backup;
 
+import static io.takhin.cli.fake.CliNodes.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.client.Endpoint;
-import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.topic.TopicRestore;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class RestoreTopicIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     @AfterEach
     void stop() {
@@ -46,7 +46,7 @@ class RestoreTopicIT {
     }
 
     private String run(String line) {
-        var cli = daemons.cli(1).in("a\nb\nc\n");
+        var cli = cli(daemons, 1).in("a\nb\nc\n");
         assertEquals(ExitCode.OK, cli.run(line.split(" ", -1)), cli::err);
         return cli.out();
     }
@@ -76,7 +76,7 @@ class RestoreTopicIT {
     }
 
     private void assertWarns(String change, String command) {
-        var cli = daemons.cli(1).in("topics: []");
+        var cli = cli(daemons, 1).in("topics: []");
         assertEquals(ExitCode.OK, cli.run(command.split(" ", -1)), cli::err);
         assertTrue(cli.err().contains("warning: no restore point was stored before the " + change), cli.err());
     }
@@ -90,7 +90,7 @@ class RestoreTopicIT {
         run("topic create orders --partitions 1");
         run("produce orders");
         run("topic delete orders --yes");
-        try (var client = new HttpAdminClient(List.of(Endpoint.parse(daemons.admin(1))))) {
+        try (var client = daemons.client(1)) {
             client.call(
                     AdminMethods.RESTORE_BEGIN,
                     new TopicRestore.Begin("orders", 1, Map.of(), false),
@@ -135,7 +135,7 @@ class RestoreTopicIT {
 
             for (var options : List.of(" --dry-run", "")) {
                 // When
-                var cli = daemons.cli(1);
+                var cli = cli(daemons, 1);
                 var code = cli.run((restore + options).split(" ", -1));
 
                 // Then
@@ -188,7 +188,7 @@ class RestoreTopicIT {
 
         // When
         for (var options : List.of("", " --as renumbered --new-offsets")) {
-            var cli = daemons.cli(1);
+            var cli = cli(daemons, 1);
             assertEquals(
                     ExitCode.OK,
                     cli.run(("backup restore-topic " + backup + " orders" + options).split(" ", -1)),

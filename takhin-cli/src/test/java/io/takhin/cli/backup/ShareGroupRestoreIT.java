@@ -1,10 +1,12 @@
 package io.takhin.cli.backup;
 
+import static io.takhin.cli.fake.CliNodes.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +26,7 @@ class ShareGroupRestoreIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     @Test
     void deliversExactlyTheRecordsThatWereNotAccepted() throws Exception {
@@ -79,7 +81,7 @@ class ShareGroupRestoreIT {
     }
 
     private String run(int node, String... words) {
-        var cli = daemons.cli(node);
+        var cli = cli(daemons, node);
         assertEquals(ExitCode.OK, cli.run(words), () -> String.join(" ", words) + ": " + cli.err());
         return cli.out();
     }

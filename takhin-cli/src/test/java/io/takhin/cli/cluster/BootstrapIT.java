@@ -1,15 +1,18 @@
 package io.takhin.cli.cluster;
 
+import static io.takhin.cli.fake.CliNodes.cli;
+import static io.takhin.cli.fake.CliNodes.startUnhealthy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.CliRun;
-import io.takhin.cli.fake.Daemons;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -30,13 +33,13 @@ class BootstrapIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     @Test
     void aWaitLeavesANodeThatIsNotAMember() throws IOException {
         try (daemons) {
             // Given
-            daemons.startNewcomer(2, directory.resolve("2"));
+            startUnhealthy(daemons, 2, directory.resolve("2"));
             var endpoints = List.of(Endpoint.parse(daemons.admin(2)), Endpoint.parse(daemons.admin(1)));
             var cli = new CliRun(_ -> new HttpAdminClient(endpoints)).withRealTimeouts();
             var waiting = CompletableFuture.supplyAsync(
@@ -69,8 +72,8 @@ class BootstrapIT {
                     "acl allow shop read,write orders");
             run(script.getFirst());
             daemons.startRestored(1, data);
-            daemons.startNewcomer(2, directory.resolve("2"));
-            daemons.startNewcomer(3, directory.resolve("3"));
+            startUnhealthy(daemons, 2, directory.resolve("2"));
+            startUnhealthy(daemons, 3, directory.resolve("3"));
 
             // When
             for (int lines = 1; lines <= script.size(); lines++) {
@@ -164,7 +167,7 @@ class BootstrapIT {
     }
 
     private String run(String line) {
-        var cli = daemons.cli(1).withRealTimeouts();
+        var cli = cli(daemons, 1).withRealTimeouts();
         assertEquals(ExitCode.OK, cli.run((line + " --timeout 2m").split(" ", -1)), () -> line + ": " + cli.err());
         return cli.out();
     }

@@ -1,12 +1,14 @@
 package io.takhin.cli.cluster;
 
-import static io.takhin.cli.fake.Daemons.await;
+import static io.takhin.cli.fake.CliNodes.cli;
+import static io.takhin.cli.fake.CliNodes.startUnhealthy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +45,7 @@ class DistributedClusterIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     @Test
     void servesSavesAndRecoversAllPartitions() throws Exception {
@@ -59,7 +61,7 @@ class DistributedClusterIT {
             awaitDistributed(1);
             var records = NUMBERS.stream().map(n -> n + "\t" + n + "\n").collect(Collectors.joining());
             for (var topic : List.of("orders", "single")) {
-                assertEquals(ExitCode.OK, daemons.cli(2).in(records).run("produce", topic, "-f", "%k\\t%v\\n"));
+                assertEquals(ExitCode.OK, cli(daemons, 2).in(records).run("produce", topic, "-f", "%k\\t%v\\n"));
             }
 
             answersAtEveryNode();
@@ -86,12 +88,12 @@ class DistributedClusterIT {
         // Given: a reader that has read what there is
         run(1, "topic", "create", "live", "-p", "4", "-r", "1");
         var out = new ByteArrayOutputStream();
-        var reader = daemons.cli(1).writingTo(out);
+        var reader = cli(daemons, 1).writingTo(out);
         produceOneEach();
 
         var ended = CompletableFuture.supplyAsync(
                 () -> reader.run("consume", "live", "--from", "start", "-n", "8"), Thread::startVirtualThread);
-        await("the first records", () -> out.size() == 8 || ended.isDone());
+        daemons.await("the first records", () -> out.size() == 8 || ended.isDone());
 
         // When
         produceOneEach();
@@ -116,7 +118,7 @@ class DistributedClusterIT {
         var archive = directory.resolve("cluster.zip").toString();
         run(2, "backup", "create", archive);
         long savedMs = System.currentTimeMillis();
-        await("the backup", () -> {
+        daemons.await("the backup", () -> {
             var newest = Pattern.compile("\"toMs\": (\\d+)").matcher(output(1, "backup", "list", backup, "-o", "json"));
             return newest.find() && Long.parseLong(newest.group(1)) > savedMs;
         });
@@ -153,10 +155,10 @@ class DistributedClusterIT {
 
         // When
         var recovered = run(1, "recover", "--lost", "3,4");
-        daemons.startNewcomer(3, directory.resolve("new-disk"));
+        startUnhealthy(daemons, 3, directory.resolve("new-disk"));
         // Replicas are being copied and leaders balanced, which the recovery does not wait for.
-        await("a healthy cluster", () -> {
-            var cli = daemons.cli(1);
+        daemons.await("a healthy cluster", () -> {
+            var cli = cli(daemons, 1);
             boolean healthy = cli.run("health", "--acknowledge", "--yes", "-o", "name") == ExitCode.OK;
             assertTrue(cli.out().lines().allMatch(PASSING::contains), () -> cli.err() + cli.out());
             return healthy;
@@ -177,7 +179,7 @@ class DistributedClusterIT {
     /** The planner balances all replicas together, so a node need not have exactly one partition of this topic. */
     private List<String> recordsOnNodes1And2() {
         var leaders = new ArrayList<Integer>();
-        await("four leaders", () -> {
+        daemons.await("four leaders", () -> {
             leaders.clear();
             LEADER.matcher(run(1, "topic", "describe", "single", "-o", "json"))
                     .results()
@@ -197,10 +199,10 @@ class DistributedClusterIT {
             // The plan omits data groups that are electing a leader.
             BooleanSupplier planless = () ->
                     run(node, "cluster", "balance", "--dry-run", "-o", "name").isEmpty();
-            await(
+            daemons.await(
                     "the distribution",
                     () -> planless.getAsBoolean()
-                            && daemons.cli(node).run("health") == ExitCode.OK
+                            && cli(daemons, node).run("health") == ExitCode.OK
                             && planless.getAsBoolean());
         } catch (AssertionError e) {
             throw new AssertionError(output(node, "cluster", "balance", "--dry-run") + output(node, "health"), e);
@@ -212,13 +214,13 @@ class DistributedClusterIT {
     }
 
     private String output(int node, String... words) {
-        var cli = daemons.cli(node);
+        var cli = cli(daemons, node);
         cli.run(words);
         return cli.out();
     }
 
     private String run(int node, String... words) {
-        var cli = daemons.cli(node);
+        var cli = cli(daemons, node);
         assertEquals(ExitCode.OK, cli.run(words), () -> List.of(words) + ": " + cli.err() + cli.out());
         return cli.out();
     }

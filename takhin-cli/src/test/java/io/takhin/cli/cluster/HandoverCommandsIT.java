@@ -1,9 +1,10 @@
 package io.takhin.cli.cluster;
 
+import static io.takhin.cli.fake.CliNodes.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.common.Pause;
 import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.AdminMethods;
@@ -16,6 +17,7 @@ import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.admin.transaction.TransactionList;
 import io.takhin.common.model.OffsetSpec;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -48,7 +50,7 @@ class HandoverCommandsIT {
     private static final List<String> GROUPS =
             IntStream.range(10, 22).mapToObj(n -> "g" + n).toList();
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
     private final Random random = new Random(SEED);
     private volatile boolean ended;
 
@@ -63,7 +65,7 @@ class HandoverCommandsIT {
             GROUPS.forEach(group -> run("group", "seek", group, "-t", "orders", "--to", "start"));
             startTransactionCoordinators();
             var pipe = Pipe.open();
-            var produce = daemons.cli(2).in(Channels.newInputStream(pipe.source()));
+            var produce = cli(daemons, 2).in(Channels.newInputStream(pipe.source()));
             var code = background(() -> produce.run("produce", "orders", "-f", "%k\\t%v\\n", "--timeout", "10m"));
             var lines = background(() -> write(Channels.newOutputStream(pipe.sink())));
             var readers =
@@ -95,7 +97,7 @@ class HandoverCommandsIT {
 
     private void balance(int dataGroups) {
         call(AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(false, false, dataGroups));
-        Daemons.await(
+        daemons.await(
                 dataGroups + " data groups",
                 () -> call(AdminMethods.LEADER_SHOW, new LeaderShow.Request())
                                 .groups()
@@ -174,7 +176,7 @@ class HandoverCommandsIT {
     }
 
     private String run(String... words) {
-        var cli = daemons.cli(1);
+        var cli = cli(daemons, 1);
         assertEquals(ExitCode.OK, cli.run(words), cli::err);
         return cli.out();
     }

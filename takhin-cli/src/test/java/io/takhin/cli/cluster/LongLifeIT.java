@@ -1,13 +1,16 @@
 package io.takhin.cli.cluster;
 
+import static io.takhin.cli.fake.CliNodes.cli;
+import static io.takhin.cli.fake.CliNodes.startUnhealthy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.CliRun;
-import io.takhin.cli.fake.Daemons;
 import io.takhin.common.Pause;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.raft.RaftMember;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,7 +56,7 @@ class LongLifeIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     /** The offsets and values of the topic {@code orders}. */
     private final List<String> orders = new ArrayList<>();
@@ -201,13 +204,13 @@ class LongLifeIT {
     }
 
     private void lead(int id) {
-        Daemons.await(
+        daemons.await(
                 "node " + id + " to lead",
-                () -> daemons.cli(id).run("leader", "transfer", String.valueOf(id)) == ExitCode.OK);
+                () -> cli(daemons, id).run("leader", "transfer", String.valueOf(id)) == ExitCode.OK);
     }
 
     private void addVoter(int id) throws IOException {
-        daemons.startNewcomer(id, data(id));
+        startUnhealthy(daemons, id, data(id));
         run(1, "add-voter", String.valueOf(id), daemons.raft(id), "--timeout", "2m");
         run(id, "wait", "in-sync", "--timeout", "2m");
     }
@@ -293,7 +296,7 @@ class LongLifeIT {
             lines.append(value).append('\n');
             orders.add((START + orders.size()) + " " + value);
         }
-        run(daemons.cli(id).in(lines.toString()), "produce", "orders");
+        run(cli(daemons, id).in(lines.toString()), "produce", "orders");
     }
 
     private Path data(int id) {
@@ -301,7 +304,7 @@ class LongLifeIT {
     }
 
     private String run(int id, String... words) {
-        return run(daemons.cli(id), words);
+        return run(cli(daemons, id), words);
     }
 
     private static String run(CliRun cli, String... words) {

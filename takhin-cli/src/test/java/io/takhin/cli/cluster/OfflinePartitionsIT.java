@@ -1,11 +1,13 @@
 package io.takhin.cli.cluster;
 
+import static io.takhin.cli.fake.CliNodes.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class OfflinePartitionsIT {
 
-    private static final Daemons DAEMONS = new Daemons();
+    private static final ProcessCluster DAEMONS = new ProcessCluster(CliNodes.SERVE);
 
     @BeforeAll
     static void loseTheOnlyReplicaOfAPartition(@TempDir Path directory) throws Exception {
@@ -34,9 +36,9 @@ class OfflinePartitionsIT {
                     .all()
                     .get();
         }
-        Daemons.await("all leaders", () -> list().contains("triple") && !list().contains("OFFLINE"));
+        DAEMONS.await("all leaders", () -> list().contains("triple") && !list().contains("OFFLINE"));
         DAEMONS.kill(3);
-        Daemons.await("one offline topic", () -> list().contains("1 topic with offline partitions"));
+        DAEMONS.await("one offline topic", () -> list().contains("1 topic with offline partitions"));
     }
 
     @AfterAll
@@ -45,14 +47,14 @@ class OfflinePartitionsIT {
     }
 
     private static String list() {
-        var cli = DAEMONS.cli(1);
+        var cli = cli(DAEMONS, 1);
         cli.run("topic", "list");
         return (cli.out() + cli.err()).replaceAll(" +", " ");
     }
 
     @Test
     void topicListCountsThem() {
-        Daemons.await("the counts", () -> list().startsWith("""
+        DAEMONS.await("the counts", () -> list().startsWith("""
             NAME PARTITIONS REPLICAS SIZE OFFLINE
             single 2 1 0 B 1
             triple 2 3 0 B 0
@@ -62,7 +64,7 @@ class OfflinePartitionsIT {
     @Test
     void aMemberOfAConsumerGroupEndsSoonAfterItsTimeout() {
         // Given
-        var cli = DAEMONS.cli(1).withRealTimeouts();
+        var cli = cli(DAEMONS, 1).withRealTimeouts();
         long startNs = System.nanoTime();
 
         // When

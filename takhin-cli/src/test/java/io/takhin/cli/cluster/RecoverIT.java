@@ -1,16 +1,18 @@
 package io.takhin.cli.cluster;
 
-import static io.takhin.cli.fake.Daemons.await;
+import static io.takhin.cli.fake.CliNodes.cli;
+import static io.takhin.cli.fake.CliNodes.startUnhealthy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.cli.fake.TerminalWindow;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,12 +36,12 @@ class RecoverIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     private void loseTwoNodes() throws IOException {
         daemons.startVoters(directory, 1, 2, 3);
         run("topic", "create", "orders", "-p", "1");
-        assertEquals(ExitCode.OK, daemons.cli(1).in("a\nb\n").run("produce", "orders"));
+        assertEquals(ExitCode.OK, cli(daemons, 1).in("a\nb\n").run("produce", "orders"));
         assertEquals("unchanged: found nothing to recover\n", run("recover"));
         moveAway();
         run("wait", "in-sync");
@@ -50,7 +52,7 @@ class RecoverIT {
     /** Leaves the records of a partition on node 2, and in the trash of node 1. */
     private void moveAway() {
         run("topic", "create", "moved", "-p", "1", "-c", "file.delete.delay.ms=600000");
-        assertEquals(ExitCode.OK, daemons.cli(1).in("the last copy\n").run("produce", "moved"));
+        assertEquals(ExitCode.OK, cli(daemons, 1).in("the last copy\n").run("produce", "moved"));
         run("wait", "in-sync");
         try (var admin = Admin.create(Map.of("bootstrap.servers", daemons.kafka(1)))) {
             var target = Optional.of(new NewPartitionReassignment(List.of(2)));
@@ -58,7 +60,7 @@ class RecoverIT {
                     .all()
                     .get());
         }
-        await("the end of the move", () -> !inTrash("copy-moved-0.").isEmpty());
+        daemons.await("the end of the move", () -> !inTrash("copy-moved-0.").isEmpty());
     }
 
     private List<File> inTrash(String prefix) {
@@ -78,8 +80,8 @@ class RecoverIT {
 
         // When
         var plan = run("recover", "--dry-run");
-        var unnamed = daemons.cli(1);
-        var tooFew = daemons.cli(1);
+        var unnamed = cli(daemons, 1);
+        var tooFew = cli(daemons, 1);
 
         // Then
         assertTrue(plan.contains("lost nodes: 2, 3\n"), plan);
@@ -107,10 +109,10 @@ class RecoverIT {
         } finally {
             window.close();
         }
-        var producer = daemons.cli(1).in("c\n");
+        var producer = cli(daemons, 1).in("c\n");
         assertEquals(ExitCode.OK, producer.run("produce", "orders", "--timeout", "1m"), producer::err);
         assertEquals("a\nb\nc\n", run("consume", "orders", "--from", "start", "--to", "end"));
-        await("the copy to be kept", () -> !inTrash("stray-moved-0.").isEmpty());
+        daemons.await("the copy to be kept", () -> !inTrash("stray-moved-0.").isEmpty());
         run("node", "restore-topic", inTrash("stray-moved-0.").getFirst().toString(), "moved", "--as", "kept");
         assertEquals("the last copy\n", run("consume", "kept", "--from", "start", "--to", "end"));
         assertNotEquals(0, directory.resolve("node-1/raft-removed").toFile().list().length);
@@ -124,23 +126,23 @@ class RecoverIT {
         daemons.startVoters(directory, 1, 2, 3);
         run("leader", "transfer", "1");
         run("topic", "create", "orders", "-p", "1", "-c", "max.message.bytes=3000000");
-        assertEquals(ExitCode.OK, daemons.cli(1).in("a\n").run("produce", "orders"));
+        assertEquals(ExitCode.OK, cli(daemons, 1).in("a\n").run("produce", "orders"));
         run("wait", "in-sync");
         daemons.kill(1);
         for (var topic : List.of("late", "deleted")) {
-            await(
+            daemons.await(
                     "a new topic",
-                    () -> daemons.cli(2).run("topic", "create", topic, "-p", "1", "--if-not-exists") == ExitCode.OK);
+                    () -> cli(daemons, 2).run("topic", "create", topic, "-p", "1", "--if-not-exists") == ExitCode.OK);
         }
         for (var topic : List.of("orders", "late", "deleted")) {
-            assertEquals(ExitCode.OK, daemons.cli(2).in("b\nc\n").run("produce", topic, "--timeout", "1m"));
+            assertEquals(ExitCode.OK, cli(daemons, 2).in("b\nc\n").run("produce", topic, "--timeout", "1m"));
         }
         // A deletion waits for a restore point.
-        assertEquals(ExitCode.OK, daemons.cli(2).run("topic", "delete", "deleted", "--yes"));
+        assertEquals(ExitCode.OK, cli(daemons, 2).run("topic", "delete", "deleted", "--yes"));
         List.of(2, 3).forEach(daemons::kill);
         // As after a power loss, only the Raft log has the records.
         DurableFiles.deleteTree(directory.resolve("node-2/logs"));
-        daemons.startNewcomer(1, directory.resolve("node-1"));
+        startUnhealthy(daemons, 1, directory.resolve("node-1"));
 
         // When
         var plan = recoverLocally("--dry-run");
@@ -158,8 +160,8 @@ class RecoverIT {
             assertEquals("a\nb\nc\n", run("consume", topic, "--from", "start", "--to", "end"), topic);
             assertTrue(run("topic", "describe", topic, "-o", "json").contains("3000000"), topic);
         }
-        await("the gap", () -> {
-            var status = daemons.cli(1);
+        daemons.await("the gap", () -> {
+            var status = cli(daemons, 1);
             status.run("backup", "status");
             return status.out().contains(printed("(--to \\S+)", report) + " restores 2 offsets");
         });
@@ -171,27 +173,27 @@ class RecoverIT {
         // Given
         daemons.startVoters(directory, 1, 2, 3, 4, 5);
         run("topic", "create", "orders", "-p", "1", "-r", "5", "--timeout", "1m");
-        assertEquals(ExitCode.OK, daemons.cli(1).in("a\nb\n").run("produce", "orders", "--timeout", "1m"));
+        assertEquals(ExitCode.OK, cli(daemons, 1).in("a\nb\n").run("produce", "orders", "--timeout", "1m"));
         run("wait", "in-sync", "--timeout", "1m");
         List.of(3, 4, 5).forEach(daemons::kill);
 
         // When
-        var refused = daemons.cli(1);
+        var refused = cli(daemons, 1);
         assertEquals(ExitCode.REFUSED, refused.run("recover"));
         var report = run("recover", "--lost", printed("--lost ([0-9,]*[0-9])", refused.err()));
-        var health = daemons.cli(1);
+        var health = cli(daemons, 1);
         health.run((printed("takhin (health --acknowledge)", report) + " --yes").split(" "));
 
         // Then
         assertTrue(health.out().contains("2 of 2 alive"), health::out);
         assertEquals("unchanged: found nothing to recover\n", run("recover"));
-        assertEquals(ExitCode.OK, daemons.cli(2).in("c\n").run("produce", "orders", "--timeout", "1m"));
+        assertEquals(ExitCode.OK, cli(daemons, 2).in("c\n").run("produce", "orders", "--timeout", "1m"));
         assertEquals("a\nb\nc\n", run("consume", "orders", "--from", "start", "--to", "end"));
     }
 
     /** A node that has started without its quorum may not know the permissions, and serves only its socket. */
     private String recoverLocally(String option) {
-        var cli = Daemons.root(directory.resolve("node-1")).inRealTime();
+        var cli = CliNodes.root(directory.resolve("node-1")).inRealTime();
         assertEquals(ExitCode.OK, cli.run("recover", option), cli::err);
         return cli.out();
     }
@@ -203,7 +205,7 @@ class RecoverIT {
     }
 
     private String run(String... words) {
-        var cli = daemons.cli(1);
+        var cli = cli(daemons, 1);
         assertEquals(ExitCode.OK, cli.run(words), () -> cli.out() + cli.err());
         return cli.out();
     }

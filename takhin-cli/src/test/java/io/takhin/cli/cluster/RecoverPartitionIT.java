@@ -1,13 +1,17 @@
 package io.takhin.cli.cluster;
 
+import static io.takhin.cli.fake.CliNodes.cli;
+import static io.takhin.cli.fake.CliNodes.startStandalone;
+import static io.takhin.cli.fake.CliNodes.startUnhealthy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.app.directory.DirectoryInit;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -38,7 +42,7 @@ class RecoverPartitionIT {
     @TempDir
     private Path directory;
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     @AfterEach
     void stop() {
@@ -57,13 +61,13 @@ class RecoverPartitionIT {
         damage(2, 2, 3);
 
         // When
-        var dryRun = daemons.cli(2);
+        var dryRun = cli(daemons, 2);
         dryRun.run("recover", "orders", "0", "--dry-run");
 
         // Then
         assertEquals("unchanged: found nothing to recover\n", intact);
         assertTrue(dryRun.err().contains("node 3 is unreachable"), dryRun.err());
-        assertEquals(ExitCode.REFUSED, daemons.cli(2).run("recover", "orders", "0", "--yes"), "node 3 is not named");
+        assertEquals(ExitCode.REFUSED, cli(daemons, 2).run("recover", "orders", "0", "--yes"), "node 3 is not named");
         assertLosesOffset2(2, "--lost=3");
         daemons.startRestored(3, directory.resolve("node-3"));
         run(3, "wait", "in-sync");
@@ -80,7 +84,7 @@ class RecoverPartitionIT {
         daemons.kill(lost);
 
         // When
-        var cli = daemons.cli(lost % 3 + 1);
+        var cli = cli(daemons, lost % 3 + 1);
         var code = cli.run("recover", "orders", "0");
 
         // Then
@@ -104,7 +108,7 @@ class RecoverPartitionIT {
 
         // Then
         for (int node : List.of(host, 3 - host)) {
-            var cli = daemons.cli(node).withRealTimeouts();
+            var cli = cli(daemons, node).withRealTimeouts();
             assertEquals(ExitCode.DEADLINE, cli.run("wait", "topic=orders", "--timeout", "5s"), cli::out);
         }
     }
@@ -120,13 +124,13 @@ class RecoverPartitionIT {
         damage(2, 2);
 
         // When
-        var cli = daemons.cli(1);
+        var cli = cli(daemons, 1);
         var code = cli.run("recover", "orders", "0", "--yes");
 
         // Then
         assertEquals(ExitCode.REFUSED, code, cli.out() + cli.err());
         assertTrue(cli.err().contains("node 3 has an intact replica"), cli.err());
-        assertEquals(ExitCode.NOT_FOUND, daemons.cli(1).run("recover", "orders", "1"));
+        assertEquals(ExitCode.NOT_FOUND, cli(daemons, 1).run("recover", "orders", "1"));
     }
 
     @Test
@@ -141,13 +145,13 @@ class RecoverPartitionIT {
 
         // Then
         assertLosesOffset2(1, "--yes");
-        var health = daemons.cli(1);
+        var health = cli(daemons, 1);
         assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "--strict"));
         assertTrue(
                 health.out().matches("(?s).*records-lost .*orders-0 has lost 1 of its offsets from 2 to 2.*"),
                 health::out);
         // A new node gets the lost record from the Raft log.
-        daemons.startNewcomer(2, directory.resolve("node-2"));
+        startUnhealthy(daemons, 2, directory.resolve("node-2"));
         run(1, "add-voter", "2", daemons.raft(2), "--timeout", "2m");
         run(2, "wait", "in-sync");
         run(2, "cluster", "verify");
@@ -172,7 +176,7 @@ class RecoverPartitionIT {
         daemons.kill(1);
         DurableFiles.deleteTree(segment(1).getParent().getParent());
         daemons.startRestored(1, data);
-        daemons.cli(1).run("cluster", "verify");
+        cli(daemons, 1).run("cluster", "verify");
 
         // When
         var plan = assertTimeout(Duration.ofSeconds(60), () -> run(1, "recover", "--dry-run"));
@@ -215,7 +219,7 @@ class RecoverPartitionIT {
         damage(2, 2);
 
         // When
-        var code = daemons.cli(1).run("remove-server", "2", "--yes", "--timeout", "12s");
+        var code = cli(daemons, 1).run("remove-server", "2", "--yes", "--timeout", "12s");
 
         // Then
         assertEquals(ExitCode.DEADLINE, code);
@@ -226,22 +230,22 @@ class RecoverPartitionIT {
     void recoversTheLogOfAStandaloneNodeAfterItsConversion() throws IOException {
         // Given
         var data = directory.resolve("node-1");
-        daemons.startStandalone(1, data);
+        startStandalone(daemons, 1, data);
         fill("1");
         damage(1, 2);
-        var refused = daemons.cli(1);
+        var refused = cli(daemons, 1);
         assertEquals(ExitCode.REFUSED, refused.run("recover", "orders", "0", "--yes"));
         assertTrue(refused.err().contains("takhin init --convert"), refused::err);
 
         // When
-        daemons.terminateStandalone();
+        daemons.terminate(1);
         var flags = Map.of("--id", "1", "--data-dir", data.toString(), "--raft", daemons.raft(1));
         var _ = DirectoryInit.prepare(Optional.empty(), flags, Map.of(), DirectoryInit.Topics.CONVERT, false);
         daemons.startRestored(1, data);
 
         // Then
         assertLosesOffset2(1, "--yes");
-        var log = Files.readString(directory.resolve("node-1.log"));
+        var log = daemons.logOfRun(1);
         assertEquals(
                 1,
                 log.lines()
@@ -252,8 +256,8 @@ class RecoverPartitionIT {
 
     private void assertLosesOffset2(int node, String consent) {
         assertEquals(LOSS + "would recover; nothing was changed\n", run(node, "recover", "orders", "0", "--dry-run"));
-        assertEquals(ExitCode.REFUSED, daemons.cli(node).run("recover", "orders", "0"), "it asks");
-        var health = daemons.cli(node);
+        assertEquals(ExitCode.REFUSED, cli(daemons, node).run("recover", "orders", "0"), "it asks");
+        var health = cli(daemons, node);
         assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "-o", "json"));
         assertTrue(health.out().contains("takhin recover orders 0 --dry-run"), health.out());
         assertEquals(LOSS + "recovered\n", run(node, "recover", consent));
@@ -267,7 +271,7 @@ class RecoverPartitionIT {
     }
 
     private void produce(int value) {
-        var cli = daemons.cli(1).in(value + "\n");
+        var cli = cli(daemons, 1).in(value + "\n");
         assertEquals(ExitCode.OK, cli.run("produce", "orders"), cli::err);
     }
 
@@ -294,7 +298,7 @@ class RecoverPartitionIT {
     }
 
     private String run(int node, String... words) {
-        var cli = daemons.cli(node);
+        var cli = cli(daemons, node);
         assertEquals(ExitCode.OK, cli.run(words), () -> cli.out() + cli.err());
         return cli.out();
     }

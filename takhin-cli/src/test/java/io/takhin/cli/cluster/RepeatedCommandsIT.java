@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class RepeatedCommandsIT {
 
     @Test
     void aDryRunAndTheFirstRunReportAChangeAndTheSecondRunNone() throws IOException {
-        try (var daemons = new Daemons()) {
+        try (var daemons = new ProcessCluster(CliNodes.SERVE)) {
             // Given
             daemons.startVoters(directory, 1);
             changed("topic create full -p 1");
@@ -63,7 +64,7 @@ class RepeatedCommandsIT {
     }
 
     private String changed(String line) throws IOException {
-        var cli = Daemons.root(directory.resolve("node-1")).in("a record\n");
+        var cli = CliNodes.root(directory.resolve("node-1")).in("a record\n");
         assertEquals(ExitCode.OK, cli.run((line + " --yes -o json").split(" ")), () -> line + ": " + cli.err());
         return new ObjectMapper().readTree(cli.out()).path("changed").toString();
     }

@@ -1,11 +1,14 @@
 package io.takhin.cli.cluster;
 
+import static io.takhin.cli.fake.CliNodes.cli;
+import static io.takhin.cli.fake.CliNodes.startUnhealthy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.common.Pause;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +24,7 @@ class TopicDefaultsIT {
     private static final Map<String, String> FORGETFUL =
             Map.of("TAKHIN_TOPICS_CONFIGS", "retention.ms=1", "TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL", "1s");
 
-    private final Daemons daemons = new Daemons();
+    private final ProcessCluster daemons = new ProcessCluster(CliNodes.SERVE);
 
     /** The node that gets the commands. */
     private int node = 1;
@@ -43,7 +46,7 @@ class TopicDefaultsIT {
 
         // When
         daemons.environment(FORGETFUL);
-        daemons.startNewcomer(2, directory.resolve("node-2"));
+        startUnhealthy(daemons, 2, directory.resolve("node-2"));
         run("add-voter 2 " + daemons.raft(2));
         run("node drain 1");
         node = 2;
@@ -53,7 +56,7 @@ class TopicDefaultsIT {
         awaitEmpty("own");
         assertEquals("a\n", run("consume orders --to end"));
         assertTrue(run("export --only defaults").contains("123456789"));
-        var health = daemons.cli(node);
+        var health = cli(daemons, node);
         assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "--strict", "-o", "json"));
         assertTrue(health.out().contains("takhin topic set-defaults -c retention.ms=1"), health::out);
 
@@ -66,17 +69,17 @@ class TopicDefaultsIT {
 
     private void awaitEmpty(String topic) throws InterruptedException {
         long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        for (var cli = daemons.cli(node);
+        for (var cli = cli(daemons, node);
                 cli.run("consume", topic, "--to", "end") != ExitCode.OK
                         || !cli.out().isEmpty();
-                cli = daemons.cli(node)) {
+                cli = cli(daemons, node)) {
             assertTrue(System.nanoTime() < deadlineNs, topic + " has not expired: " + cli.err());
             Pause.of(Duration.ofMillis(200));
         }
     }
 
     private String run(String line) {
-        var cli = daemons.cli(node).in("a\n");
+        var cli = cli(daemons, node).in("a\n");
         assertEquals(ExitCode.OK, cli.run((line + " --timeout 2m").split(" ")), () -> cli.out() + cli.err());
         return cli.out();
     }

@@ -1,14 +1,16 @@
 package io.takhin.cli.complete;
 
+import static io.takhin.cli.fake.CliNodes.startStandalone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.cli.fake.TerminalWindow;
 import io.takhin.cli.fake.Tool;
 import io.takhin.cli.user.NameKind;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(240)
 class TabKeyIT {
 
-    private static final Daemons DAEMONS = new Daemons();
+    private static final ProcessCluster DAEMONS = new ProcessCluster(CliNodes.SERVE);
     private static final int NODE = 7;
     private static final int SOURCE = 1;
 
@@ -83,7 +85,7 @@ class TabKeyIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         DAEMONS.startVoters(directory, NODE);
-        DAEMONS.startStandalone(SOURCE, directory.resolve("source"));
+        startStandalone(DAEMONS, SOURCE, directory.resolve("source"));
         var data = directory.resolve("node-" + NODE);
         var password = Files.writeString(Files.createTempFile(directory, "password", ""), "a long enough password");
         run(data, "topic create orders payments");
@@ -95,7 +97,7 @@ class TabKeyIT {
     }
 
     private static String run(Path data, String line) {
-        var cli = Daemons.root(data);
+        var cli = CliNodes.root(data);
         assertEquals(ExitCode.OK, cli.run((line + " --yes").split(" ")), cli::err);
         return cli.out();
     }

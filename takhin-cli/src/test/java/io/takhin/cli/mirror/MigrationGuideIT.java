@@ -4,9 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.cli.fake.Tool;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,8 +70,8 @@ class MigrationGuideIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void movesATopicAndAConsumerGroupWithoutShowingASecret() throws IOException, InterruptedException {
-        try (var source = new Daemons();
-                var target = new Daemons()) {
+        try (var source = new ProcessCluster(CliNodes.SERVE);
+                var target = new ProcessCluster(CliNodes.SERVE)) {
             // Given
             var users = Files.writeString(directory.resolve("users"), "reader:S3CRET\n");
             Files.setPosixFilePermissions(users, PosixFilePermissions.fromString("rw-------"));
@@ -117,9 +118,8 @@ class MigrationGuideIT {
             assertTrue(
                     output.matches("(?s).*\"committed\": ?60.*") && output.matches("(?s).*Mirror:? +old current.*"),
                     output);
-            var shown = output
-                    + Files.readString(directory.resolve("bundle.txt"))
-                    + Files.readString(directory.resolve("target/node-1.log"));
+            var shown =
+                    output + Files.readString(directory.resolve("bundle.txt")) + target.log(1) + target.outputOfRun(1);
             assertFalse(shown.contains("S3CRET"));
         }
     }

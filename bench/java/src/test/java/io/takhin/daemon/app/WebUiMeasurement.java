@@ -1,6 +1,7 @@
 package io.takhin.daemon.app;
 
 import io.takhin.daemon.browser.Chromium;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.Clone;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +27,7 @@ public final class WebUiMeasurement {
             throw new IllegalStateException(Chromium.MISSING);
         }
         var directory = Path.of(args[0]);
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // The nodes run with the options of a package, unlike the nodes of tests.
             cluster.set(
                     "JDK_JAVA_OPTIONS",

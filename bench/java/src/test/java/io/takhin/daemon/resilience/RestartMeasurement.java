@@ -3,6 +3,7 @@ package io.takhin.daemon.resilience;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,15 +25,15 @@ public final class RestartMeasurement {
     private static final int NODES = 5;
 
     private final LongAccumulator longestWaitMs = new LongAccumulator(Math::max, 0);
-    private final ServeCluster cluster;
+    private final ProcessCluster cluster;
 
-    private RestartMeasurement(ServeCluster cluster) {
+    private RestartMeasurement(ProcessCluster cluster) {
         this.cluster = cluster;
     }
 
     /** The argument is a directory for the data. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        try (var cluster = ServeCluster.start(Path.of(args[0]), NODES)) {
+        try (var cluster = ProcessCluster.startWithLinks(Path.of(args[0]), NODES)) {
             new RestartMeasurement(cluster).run();
         }
     }
@@ -49,8 +50,7 @@ public final class RestartMeasurement {
                         longestWaitMs.accumulate(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos)));
         try (var producer = new NumberedProducer(
                 "p", TOPIC, PARTITIONS, cluster.bootstrap(), Map.of("request.timeout.ms", 10_000), load)) {
-            ServeCluster.await(
-                    "the first record", () -> !producer.acknowledged().isEmpty());
+            cluster.await("the first record", () -> !producer.acknowledged().isEmpty());
             operator.until(
                     "await the balance",
                     () -> operator.call(AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(true, false, null))

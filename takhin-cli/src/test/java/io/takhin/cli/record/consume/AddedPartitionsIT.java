@@ -1,11 +1,13 @@
 package io.takhin.cli.record.consume;
 
+import static io.takhin.cli.fake.CliNodes.cli;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.common.Pause;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class AddedPartitionsIT {
 
-    private static final Daemons DAEMONS = new Daemons();
+    private static final ProcessCluster DAEMONS = new ProcessCluster(CliNodes.SERVE);
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
@@ -55,10 +57,10 @@ class AddedPartitionsIT {
         run("topic", "create", topic, "-p", "1");
         write(topic, 0);
         var out = new ByteArrayOutputStream();
-        var reader = DAEMONS.cli(1).withRealTimeouts().writingTo(out);
+        var reader = cli(DAEMONS, 1).withRealTimeouts().writingTo(out);
         var ended = CompletableFuture.supplyAsync(
                 () -> reader.run("consume", topic, option, "-n", "2", "--timeout", "2m"), Thread::startVirtualThread);
-        Daemons.await("the first record", () -> out.size() > 0 || ended.isDone());
+        DAEMONS.await("the first record", () -> out.size() > 0 || ended.isDone());
 
         // When
         addPartitionWithRecord(topic);
@@ -87,20 +89,20 @@ class AddedPartitionsIT {
         // Given a member that holds up the rebalance
         run("topic", "create", "slow", "-p", "1");
         run("topic", "create", "other", "-p", "1");
-        var reader = DAEMONS.cli(1).withRealTimeouts();
+        var reader = cli(DAEMONS, 1).withRealTimeouts();
         Map<String, Object> member = Map.of("bootstrap.servers", DAEMONS.kafka(1), "group.id", "slow");
         CompletableFuture<ExitCode> ended;
         try (var holder = new KafkaConsumer<>(member, new StringDeserializer(), new StringDeserializer());
                 var admin = Admin.create(settings())) {
             holder.subscribe(List.of("other"));
-            Daemons.await(
+            DAEMONS.await(
                     "the first member",
                     () -> holder.poll(Duration.ofMillis(100)).isEmpty()
                             && !holder.assignment().isEmpty());
             ended = CompletableFuture.supplyAsync(
                     () -> reader.run("consume", "slow", "--group", "slow", "--from", "end", "--idle", "1s"),
                     Thread::startVirtualThread);
-            Daemons.await("the second member", () -> members(admin, "slow") == 2);
+            DAEMONS.await("the second member", () -> members(admin, "slow") == 2);
 
             // When
             write("slow", 0);
@@ -116,7 +118,7 @@ class AddedPartitionsIT {
         // Given a record every millisecond, so that it also meets partitions that are still being opened
         run("topic", "create", "growing", "-p", "1");
         var stopped = new AtomicBoolean();
-        var writer = DAEMONS.cli(1).withRealTimeouts().in(new InputStream() {
+        var writer = cli(DAEMONS, 1).withRealTimeouts().in(new InputStream() {
             @Override
             public int read() {
                 return stopped.get() ? -1 : '\n';
@@ -142,7 +144,7 @@ class AddedPartitionsIT {
 
                 // Then
                 var last = new TopicPartition("growing", count - 1);
-                Daemons.await(
+                DAEMONS.await(
                         "a record in " + last,
                         () -> ended.isDone() || reader.endOffsets(List.of(last)).get(last) > 0);
             }
@@ -185,7 +187,7 @@ class AddedPartitionsIT {
     }
 
     private static String run(String... words) {
-        var cli = DAEMONS.cli(1).withRealTimeouts();
+        var cli = cli(DAEMONS, 1).withRealTimeouts();
         assertEquals(ExitCode.OK, cli.run(words), cli::err);
         return cli.out();
     }

@@ -1,11 +1,13 @@
 package io.takhin.cli.record.consume;
 
+import static io.takhin.cli.fake.CliNodes.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
-import io.takhin.cli.fake.Daemons;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.common.Pause;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.ByteArrayInputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
@@ -26,18 +28,19 @@ class InterruptedMemberIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void warnsIfItsLastCommitIsNotConfirmed(boolean killed, @TempDir Path directory) throws Exception {
-        try (var daemons = new Daemons();
+        try (var daemons = new ProcessCluster(CliNodes.SERVE);
                 var script = new PipedOutputStream()) {
             // Given a record that was just acknowledged, and a node that may have died before the commit
             daemons.startVoters(directory, 1);
-            assertEquals(ExitCode.OK, daemons.cli(1).run("topic", "create", "orders"));
+            assertEquals(ExitCode.OK, cli(daemons, 1).run("topic", "create", "orders"));
             var line = new ByteArrayInputStream("one\n".getBytes(StandardCharsets.US_ASCII));
-            assertEquals(ExitCode.OK, daemons.cli(1).withRealTimeouts().in(line).run("produce", "orders"));
+            assertEquals(
+                    ExitCode.OK, cli(daemons, 1).withRealTimeouts().in(line).run("produce", "orders"));
             var in = new PipedInputStream(script);
-            var member = daemons.cli(1).withRealTimeouts().in(in);
+            var member = cli(daemons, 1).withRealTimeouts().in(in);
             var command = Thread.ofPlatform()
                     .start(() -> member.run("consume", "orders", "--group", "g", "--commit", "manual"));
-            Daemons.await("the record", () -> !member.out().isEmpty());
+            daemons.await("the record", () -> !member.out().isEmpty());
             Pause.of(Duration.ofSeconds(1));
             if (killed) {
                 daemons.kill(1);
@@ -57,10 +60,10 @@ class InterruptedMemberIT {
             // Then
             assertEquals(killed, member.err().contains("last commit was not confirmed"), member::err);
             if (!killed) {
-                var group = daemons.cli(1);
+                var group = cli(daemons, 1);
                 assertEquals(ExitCode.OK, group.run("group", "describe", "g"), group::err);
                 assertTrue(group.out().contains("Empty"), group::out);
-                var next = daemons.cli(1).withRealTimeouts();
+                var next = cli(daemons, 1).withRealTimeouts();
                 assertEquals(ExitCode.OK, next.run("consume", "orders", "--group", "g", "--to", "end"), next::err);
                 assertEquals("", next.out());
             }

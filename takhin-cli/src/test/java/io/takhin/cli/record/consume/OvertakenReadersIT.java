@@ -1,5 +1,6 @@
 package io.takhin.cli.record.consume;
 
+import static io.takhin.cli.fake.CliNodes.cli;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,17 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.CliRun;
-import io.takhin.cli.fake.Daemons;
 import io.takhin.common.Pause;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.client.Endpoint;
-import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class OvertakenReadersIT {
 
-    private static final Daemons DAEMONS = new Daemons();
+    private static final ProcessCluster DAEMONS = new ProcessCluster(CliNodes.SERVE);
     private static final long SEED = Long.getLong("takhin.seed", 1);
     private static final Pattern WARNING = Pattern.compile("offsets (\\d+) to (\\d+) of \\w+-(\\d+) were deleted");
     private static final int PARTITIONS = 3;
@@ -95,7 +95,7 @@ class OvertakenReadersIT {
                 super.write(bytes, from, length);
             }
         };
-        var reader = DAEMONS.cli(1).withRealTimeouts().writingTo(out);
+        var reader = cli(DAEMONS, 1).withRealTimeouts().writingTo(out);
 
         // When
         var code = reader.run("consume", topic, option, "--to", "end", "-f", "%p:%o %v\\n");
@@ -146,7 +146,7 @@ class OvertakenReadersIT {
                 super.write(bytes, from, length);
             }
         };
-        var reader = DAEMONS.cli(1).withRealTimeouts().writingTo(out);
+        var reader = cli(DAEMONS, 1).withRealTimeouts().writingTo(out);
 
         // When
         var code = reader.run("consume", topic, option, "--to", "end");
@@ -160,7 +160,7 @@ class OvertakenReadersIT {
     void aMemberSaysWhyItHasNotReachedTheEnd() {
         // Given
         fill("manual", RECORDS);
-        var waiting = DAEMONS.cli(1).withRealTimeouts();
+        var waiting = cli(DAEMONS, 1).withRealTimeouts();
 
         // When
         var manual = run("consume", "manual", "--group", "manual", "--commit", "manual", "--to", "end");
@@ -178,7 +178,7 @@ class OvertakenReadersIT {
         fill("resumed", 10);
         var request = new ConsumeRequest(List.of("resumed"), List.of(), OffsetSpec.END, null, true, false);
         var timeout = Duration.ofMinutes(1);
-        try (var client = new HttpAdminClient(List.of(Endpoint.parse(DAEMONS.admin(1))));
+        try (var client = DAEMONS.client(1);
                 var first = client.consume(request, timeout)) {
             // When
             recreate("resumed");
@@ -194,7 +194,7 @@ class OvertakenReadersIT {
     @Timeout(120)
     void aMemberCommitsInATopicThatItHasWaitedFor() throws Exception {
         // Given
-        var reader = DAEMONS.cli(1).withRealTimeouts();
+        var reader = cli(DAEMONS, 1).withRealTimeouts();
         var code = CompletableFuture.supplyAsync(() ->
                 reader.run("consume", "awaited", "--group", "awaited", "--wait-topic", "-n", "5", "--timeout", "100s"));
         try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", DAEMONS.kafka(1)))) {
@@ -273,7 +273,7 @@ class OvertakenReadersIT {
         run("topic", "create", topic, "-p", "" + PARTITIONS);
         var lines = (VALUE + "\n").repeat(records).getBytes(StandardCharsets.US_ASCII);
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            var cli = DAEMONS.cli(1).withRealTimeouts().in(new ByteArrayInputStream(lines));
+            var cli = cli(DAEMONS, 1).withRealTimeouts().in(new ByteArrayInputStream(lines));
             assertEquals(ExitCode.OK, cli.run("produce", topic, "-p", "" + partition), cli::err);
         }
     }
@@ -282,13 +282,13 @@ class OvertakenReadersIT {
     private static void trim(String topic, int partition, long offset) {
         var request =
                 new TopicTrim.Request(topic, List.of(partition), new OffsetSpec(OffsetSpec.Kind.OFFSET, offset), false);
-        try (var client = new HttpAdminClient(List.of(Endpoint.parse(DAEMONS.admin(1))))) {
+        try (var client = DAEMONS.client(1)) {
             client.call(AdminMethods.TOPIC_TRIM, request, Duration.ofMinutes(1));
         }
     }
 
     private static CliRun run(String... words) {
-        var cli = DAEMONS.cli(1).withRealTimeouts();
+        var cli = cli(DAEMONS, 1).withRealTimeouts();
         assertEquals(ExitCode.OK, cli.run(words), cli::err);
         return cli;
     }

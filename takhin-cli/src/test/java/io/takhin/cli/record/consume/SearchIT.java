@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.CliRun;
-import io.takhin.cli.fake.DevNode;
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.cluster.ClusterInfo;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,7 +62,7 @@ class SearchIT {
     @TempDir
     private static Path directory;
 
-    private static DevNode node;
+    private static ProcessCluster node;
     private static String kafka;
     private static final List<Written> COMMITTED = new ArrayList<>();
 
@@ -70,7 +70,7 @@ class SearchIT {
     @BeforeAll
     static void start() throws Exception {
         System.out.println("seed " + SEED);
-        node = new DevNode(directory, Map.of());
+        node = CliNodes.startDev(directory, Map.of());
         run("topic", "create", "t", "-p", "" + PARTITIONS, "-c", "retention.ms=-1");
         try (var client = client()) {
             kafka = client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), Duration.ofMinutes(1))
@@ -118,12 +118,13 @@ class SearchIT {
     }
 
     @AfterAll
-    static void stop() throws InterruptedException {
-        node.stop();
+    static void stop() {
+        node.terminate(1);
+        node.close();
     }
 
     private static HttpAdminClient client() {
-        return new HttpAdminClient(List.of(Endpoint.parse(node.address())));
+        return node.client(1);
     }
 
     private static CliRun run(ExitCode expected, String... words) {

@@ -14,6 +14,7 @@ import io.takhin.common.backup.Catalog;
 import io.takhin.common.backup.ManifestKey;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.store.ObjectStores;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ class BackupIT {
     @Test
     void hasEachAcknowledgedRecordAfterALeaderWasKilledAndBeforeDeletions() throws Exception {
         var store = Files.createDirectory(directory.resolve("backup"));
-        try (var cluster = new ClusterProcesses(directory.resolve("nodes"), 3)) {
+        try (var cluster = new ProcessCluster(directory.resolve("nodes"), 3)) {
             // Given: no restore point comes about by itself after the first of each leader
             cluster.set("TAKHIN_BACKUP_URL", store.toUri().toString());
             cluster.set("TAKHIN_BACKUP_INTERVAL", "1h");
@@ -108,7 +109,7 @@ class BackupIT {
     @Test
     void hasEachAcknowledgedRecordAfterTheClusterWasStoppedNodeByNode() throws Exception {
         var store = Files.createDirectory(directory.resolve("backup"));
-        try (var cluster = new ClusterProcesses(directory.resolve("nodes"), 3)) {
+        try (var cluster = new ProcessCluster(directory.resolve("nodes"), 3)) {
             // Given
             cluster.set("TAKHIN_BACKUP_URL", store.toUri().toString());
             cluster.set("TAKHIN_BACKUP_INTERVAL", "1h");
@@ -160,7 +161,7 @@ class BackupIT {
     @Test
     void keepsRecordsUntilTheyAreStoredAndSaysWhyTheyAreNot() throws Exception {
         var store = directory.resolve("backup");
-        try (var cluster = new ClusterProcesses(directory.resolve("nodes"), 1)) {
+        try (var cluster = new ProcessCluster(directory.resolve("nodes"), 1)) {
             // Given: a disk that is not mounted
             cluster.set("TAKHIN_BACKUP_URL", store.toUri().toString());
             cluster.set("TAKHIN_BACKUP_INTERVAL", "1s");
@@ -226,7 +227,7 @@ class BackupIT {
         }
     }
 
-    private static void awaitProblem(ClusterProcesses cluster, String text) throws Exception {
+    private static void awaitProblem(ProcessCluster cluster, String text) throws Exception {
         cluster.await(
                 "health that says: " + text,
                 () -> cluster.health(1).reasons().stream()
@@ -243,13 +244,13 @@ class BackupIT {
         }
     }
 
-    private static BackupProgress progress(ClusterProcesses cluster, int node) {
+    private static BackupProgress progress(ProcessCluster cluster, int node) {
         return cluster.call(node, AdminMethods.METRICS, new NodeMetrics.Request(1))
                 .backup()
                 .progress();
     }
 
-    private static long startOffset(ClusterProcesses cluster) {
+    private static long startOffset(ProcessCluster cluster) {
         return cluster.call(1, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("orders"))
                 .partitions()
                 .getFirst()

@@ -8,6 +8,7 @@ import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.SecurityStatus;
 import io.takhin.common.config.HostPort;
 import io.takhin.daemon.app.certificate.ClusterKey;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.tls.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,7 +52,7 @@ class CertificateRenewalIT {
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void everyPortPresentsTheNewCertificateAndClientsSeeNoError() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, NODES)) {
+        try (var cluster = new ProcessCluster(directory, NODES)) {
             // Given
             start(cluster);
             cluster.await("a CA", () -> status(cluster).ca() != null);
@@ -72,8 +73,7 @@ class CertificateRenewalIT {
                     cluster.kill(NODES);
                     clients.awaitProgress();
                     cluster.start(NODES);
-                    cluster.await(
-                            "the last node is back", () -> cluster.health(NODES).ready());
+                    cluster.awaitReady(NODES);
                 }
                 clients.awaitProgress();
 
@@ -89,7 +89,7 @@ class CertificateRenewalIT {
         }
     }
 
-    private void start(ClusterProcesses cluster) throws IOException {
+    private void start(ProcessCluster cluster) throws IOException {
         var key = Files.writeString(
                 directory.resolve("cluster.pem"), ClusterKey.create().text());
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
@@ -100,12 +100,11 @@ class CertificateRenewalIT {
             cluster.start(id, "--initial-voters", voters, "--cluster-key-file", key.toString());
         }
         for (int id = 1; id <= NODES; id++) {
-            int node = id;
-            cluster.await("node " + id + " ready", () -> cluster.health(node).ready());
+            cluster.awaitReady(id);
         }
     }
 
-    private static SecurityStatus status(ClusterProcesses cluster) {
+    private static SecurityStatus status(ProcessCluster cluster) {
         return cluster.call(1, SecurityMethods.SECURITY_STATUS, new SecurityStatus.Request());
     }
 
@@ -114,7 +113,7 @@ class CertificateRenewalIT {
     }
 
     /** All addresses at which nodes present their certificate. */
-    private static Stream<String> ports(ClusterProcesses cluster) {
+    private static Stream<String> ports(ProcessCluster cluster) {
         return nodes().boxed().flatMap(id -> Stream.of(cluster.raft(id), cluster.kafka(id), cluster.admin(id)));
     }
 

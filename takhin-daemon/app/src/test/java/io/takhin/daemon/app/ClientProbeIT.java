@@ -9,6 +9,7 @@ import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.security.AnonymousClientList;
 import io.takhin.common.admin.security.SecurityMethods;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.kafka.net.RawClient;
 import io.takhin.daemon.tls.KeyPairFiles;
 import io.takhin.junit.process.FreePorts;
@@ -66,8 +67,8 @@ class ClientProbeIT {
                 ", protocol: ssl, tlsCertificateFile: " + pair.certificate() + ", tlsKeyFile: " + pair.key());
         var file = Files.writeString(directory.resolve("takhin.yaml"), config + "  maxConnectionsPerAddress: 2\n");
         var sockets = new ArrayList<Socket>();
-        try (var node = ServeProcess.start(directory.resolve("data"), Map.of(), "--config", file.toString());
-                var client = node.client();
+        try (var node = ProcessCluster.startSingle(directory.resolve("data"), Map.of(), "--config", file.toString());
+                var client = node.client(1);
                 var leaking = new RawClient(
                         new Socket(InetAddress.ofLiteral("127.0.0.1"), port, InetAddress.ofLiteral("127.0.0.3"), 0))) {
             Supplier<List<String>> failing =
@@ -144,9 +145,9 @@ class ClientProbeIT {
         listener("misnamed", local, "localhost:PORT", tls + "ssl");
         var file = Files.writeString(directory.resolve("takhin.yaml"), config);
 
-        try (var node = ServeProcess.start(
+        try (var node = ProcessCluster.startSingle(
                         directory.resolve("data"), Map.of("container", "oci"), "--config", file.toString());
-                var client = node.client()) {
+                var client = node.client(1)) {
             // When
             var health = client.call(AdminMethods.HEALTH, new Health.Request(), TIMEOUT);
             var metrics = client.call(AdminMethods.METRICS, new NodeMetrics.Request(0), TIMEOUT);
@@ -174,10 +175,10 @@ class ClientProbeIT {
                             .filter(seen -> seen.toString().contains("takhin-probe"))
                             .toList());
             assertTrue(
-                    node.log()
+                    node.log(1)
                             .lines()
                             .noneMatch(line -> line.contains("Failed authentication") || line.contains("Exception")),
-                    node.log());
+                    node.log(1));
         }
     }
 }

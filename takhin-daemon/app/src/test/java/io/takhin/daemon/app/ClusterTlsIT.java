@@ -25,6 +25,7 @@ import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
 import io.takhin.daemon.app.certificate.ClusterKey;
 import io.takhin.daemon.app.recovery.DirectoryReset;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -52,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ClusterTlsIT {
 
-    private static final Duration AWAIT_TIMEOUT = ClusterProcesses.AWAIT_TIMEOUT;
+    private static final Duration AWAIT_TIMEOUT = ProcessCluster.AWAIT_TIMEOUT;
 
     /** Node 3's metrics, forwarded by the node that is asked. */
     private static final AdminMethod<NodeMetrics.Request, NodeMetrics> METRICS_OF_3 = new AdminMethod<>(
@@ -63,7 +64,7 @@ class ClusterTlsIT {
 
     @Test
     void startsWithAKeyAdmitsNodesByTokenAndKeyAndRefusesPlainPeers() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             var key = secret("cluster.pem", ClusterKey.create().text());
             cluster.set("TAKHIN_KAFKA_PROTOCOL", "ssl");
@@ -138,7 +139,7 @@ class ClusterTlsIT {
     /** Kills a node at one step, or with {@code -Dtakhin.securing=all} a node at each. */
     @Test
     void clientsSeeNoErrorWhileAClusterIsSecuredAndOpenedAgain() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             cluster.startVoters(1, 2, 3);
             assertFalse(closesPlain(cluster.raft(2)), "an open cluster refuses plain peers");
@@ -205,7 +206,7 @@ class ClusterTlsIT {
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
-    private static SecurityStatus status(ClusterProcesses cluster, int id) {
+    private static SecurityStatus status(ProcessCluster cluster, int id) {
         return cluster.call(id, SecurityMethods.SECURITY_STATUS, new SecurityStatus.Request());
     }
 

@@ -3,6 +3,7 @@ package io.takhin.daemon.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.Clone;
 import java.io.File;
 import java.io.IOException;
@@ -76,7 +77,7 @@ class CompatibilityIT {
         // Given
         var rows = new ArrayList<Row>();
         for (int nodes : FULL ? List.of(1, 3) : List.of(3)) {
-            try (var cluster = new ClusterProcesses(directory.resolve("nodes-" + nodes), nodes)) {
+            try (var cluster = new ProcessCluster(directory.resolve("nodes-" + nodes), nodes)) {
                 cluster.startVoters(nodes == 1 ? new int[] {1} : new int[] {1, 2, 3});
 
                 // When
@@ -199,7 +200,7 @@ class CompatibilityIT {
     }
 
     /** Runs all clients at once, and kills a leader of their partitions while each has an open transaction. */
-    private List<Row> overALeaderKill(ClusterProcesses cluster, Map<String, List<String>> clients) throws Exception {
+    private List<Row> overALeaderKill(ProcessCluster cluster, Map<String, List<String>> clients) throws Exception {
         var bootstrap = String.join(",", cluster.kafka(1), cluster.kafka(2), cluster.kafka(3));
         var all = new ArrayList<Running>();
         for (var client : clients.entrySet()) {

@@ -17,6 +17,7 @@ import io.takhin.common.admin.topic.Change;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -48,16 +49,16 @@ class ConsumerGroupsIT {
     @TempDir
     private Path directory;
 
-    private ServeProcess daemon;
+    private ProcessCluster daemon;
     private HttpAdminClient admin;
 
     @BeforeEach
     void start() throws Exception {
-        daemon = ServeProcess.startClusterOfOne(
+        daemon = ProcessCluster.startClusterOfOne(
                 directory, Map.of("TAKHIN_TOPICS_AUTO_CREATE", "true", "TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s"));
-        admin = daemon.client();
+        admin = daemon.client(1);
         try (var producer = new KafkaProducer<>(
-                Map.<String, Object>of("bootstrap.servers", daemon.ready().kafka()),
+                Map.<String, Object>of("bootstrap.servers", daemon.kafka(1)),
                 new StringSerializer(),
                 new StringSerializer())) {
             for (int i = 0; i < 10; i++) {
@@ -80,7 +81,7 @@ class ConsumerGroupsIT {
         return new KafkaConsumer<>(
                 Map.of(
                         "bootstrap.servers",
-                        daemon.ready().kafka(),
+                        daemon.kafka(1),
                         "group.id",
                         "billing",
                         "client.id",
@@ -112,8 +113,7 @@ class ConsumerGroupsIT {
 
     /** The lag is measured every few seconds. */
     private void awaitMetric(String sample) throws IOException, InterruptedException {
-        var request = HttpRequest.newBuilder(
-                        URI.create("http://" + daemon.ready().admin() + "/metrics"))
+        var request = HttpRequest.newBuilder(URI.create("http://" + daemon.admin(1) + "/metrics"))
                 .timeout(TIMEOUT)
                 .build();
         long deadline = System.nanoTime() + TIMEOUT.toNanos();

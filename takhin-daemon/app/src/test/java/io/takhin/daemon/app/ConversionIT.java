@@ -19,6 +19,7 @@ import io.takhin.common.security.Acl;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.directory.DirectoryInit;
 import io.takhin.daemon.app.directory.InitMain;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.port.Records;
 import io.takhin.daemon.resilience.PreviousRelease;
 import io.takhin.junit.process.FreePorts;
@@ -83,17 +84,17 @@ class ConversionIT {
         var retried = Records.idempotent(77_000, 3, 0, "sent twice");
         Seen before;
         long offset;
-        try (var daemon = ServeProcess.start(PreviousRelease.serve(), data, Map.of(), "-o", "json")) {
+        try (var daemon = ProcessCluster.startSingle(PreviousRelease.serve(), data, Map.of(), "-o", "json")) {
             fill(daemon);
             offset = send(daemon, retried.duplicate());
             begin(daemon);
             before = seen(daemon);
-            assertEquals(137, daemon.signal("KILL"));
+            assertEquals(137, daemon.terminate(1, "KILL"));
         }
 
         // When it starts with the files of that release, and then with its own
         for (int start = 0; start < 2; start++) {
-            try (var daemon = ServeProcess.start(data)) {
+            try (var daemon = ProcessCluster.startSingle(data)) {
 
                 // Then
                 assertFalse(consensus(daemon));
@@ -113,13 +114,13 @@ class ConversionIT {
         long offset;
 
         // Given
-        try (var daemon = ServeProcess.start(data)) {
+        try (var daemon = ProcessCluster.startSingle(data)) {
             fill(daemon);
             offset = send(daemon, retried.duplicate());
             send(daemon, next.duplicate());
             begin(daemon);
             before = seen(daemon);
-            assertEquals(137, daemon.signal("KILL"));
+            assertEquals(137, daemon.terminate(1, "KILL"));
         }
         var dryRun = DirectoryInit.prepare(
                 Optional.empty(),
@@ -133,7 +134,7 @@ class ConversionIT {
         // When
         assertEquals(InitMain.KILLED, convert(data, raft, "SNAPSHOTS_WRITTEN"));
         // Then it is as before, also with the configuration that packages install.
-        try (var daemon = ServeProcess.start(data, Map.of("TAKHIN_RAFT_INITIAL_VOTERS", "1@" + raft))) {
+        try (var daemon = ProcessCluster.startSingle(data, Map.of("TAKHIN_RAFT_INITIAL_VOTERS", "1@" + raft))) {
             assertFalse(consensus(daemon));
             assertEquals(before, seen(daemon));
         }
@@ -144,7 +145,7 @@ class ConversionIT {
         assertEquals(0, convert(data, raft));
 
         // Then
-        try (var daemon = ServeProcess.start(data, Map.of("TAKHIN_RAFT_LISTEN", raft))) {
+        try (var daemon = ProcessCluster.startSingle(data, Map.of("TAKHIN_RAFT_LISTEN", raft))) {
             assertTrue(consensus(daemon));
             assertEquals(before, seen(daemon));
             assertEquals(offset, send(daemon, retried.duplicate()), "a retried batch was written again");
@@ -161,8 +162,8 @@ class ConversionIT {
         }
     }
 
-    private static void fill(ServeProcess daemon) throws ExecutionException, InterruptedException {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.ready().kafka()))) {
+    private static void fill(ProcessCluster daemon) throws ExecutionException, InterruptedException {
+        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.kafka(1)))) {
             var topic = new NewTopic("orders", PARTITIONS, (short) 1).configs(Map.of("retention.ms", "86400001"));
             admin.createTopics(List.of(topic)).all().get();
             try (var producer = producer(daemon, Map.of())) {
@@ -181,7 +182,7 @@ class ConversionIT {
                     .all()
                     .get();
         }
-        try (var client = daemon.client()) {
+        try (var client = daemon.client(1)) {
             client.call(
                     SecurityMethods.USER_PUT,
                     new UserPut.Request("alice", "a long password", false, UserPut.Before.MISSING, false),
@@ -191,7 +192,7 @@ class ConversionIT {
     }
 
     /** Leaves a transaction open. */
-    private static void begin(ServeProcess daemon) throws ExecutionException, InterruptedException {
+    private static void begin(ProcessCluster daemon) throws ExecutionException, InterruptedException {
         var producer = producer(daemon, Map.of("transactional.id", "open"));
         producer.initTransactions();
         producer.beginTransaction();
@@ -199,25 +200,24 @@ class ConversionIT {
         Thread.ofPlatform().daemon().start(() -> producer.close(Duration.ZERO)).join(TIMEOUT);
     }
 
-    private static KafkaProducer<String, String> producer(ServeProcess daemon, Map<String, Object> more) {
+    private static KafkaProducer<String, String> producer(ProcessCluster daemon, Map<String, Object> more) {
         var settings = new HashMap<>(more);
-        settings.put("bootstrap.servers", daemon.ready().kafka());
+        settings.put("bootstrap.servers", daemon.kafka(1));
         settings.put("acks", "all");
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 
-    private static boolean consensus(ServeProcess daemon) {
-        try (var client = daemon.client()) {
+    private static boolean consensus(ProcessCluster daemon) {
+        try (var client = daemon.client(1)) {
             return client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), TIMEOUT)
                     .consensus();
         }
     }
 
-    private static Seen seen(ServeProcess daemon) throws ExecutionException, InterruptedException {
-        var bootstrap =
-                Map.<String, Object>of("bootstrap.servers", daemon.ready().kafka());
+    private static Seen seen(ProcessCluster daemon) throws ExecutionException, InterruptedException {
+        var bootstrap = Map.<String, Object>of("bootstrap.servers", daemon.kafka(1));
         try (var admin = Admin.create(bootstrap);
-                var client = daemon.client()) {
+                var client = daemon.client(1)) {
             var orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
             return new Seen(
                     admin.describeCluster().clusterId().get(),
@@ -239,10 +239,10 @@ class ConversionIT {
     }
 
     /** All committed records with their offsets, and where each partition's last stable offset is. */
-    private static List<String> records(ServeProcess daemon) {
+    private static List<String> records(ProcessCluster daemon) {
         var seen = new ArrayList<String>();
-        var settings = Map.<String, Object>of(
-                "bootstrap.servers", daemon.ready().kafka(), "isolation.level", "read_committed");
+        var settings =
+                Map.<String, Object>of("bootstrap.servers", daemon.kafka(1), "isolation.level", "read_committed");
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             var partitions = IntStream.range(0, PARTITIONS)
                     .mapToObj(number -> new TopicPartition("orders", number))
@@ -259,7 +259,7 @@ class ConversionIT {
     }
 
     /** Sends a batch and returns its offset. */
-    private static long send(ServeProcess daemon, ByteBuffer batch) {
+    private static long send(ProcessCluster daemon, ByteBuffer batch) {
         var offset = new AtomicLong(-1);
         var listener = new ProduceStream.Listener() {
             @Override
@@ -277,7 +277,7 @@ class ConversionIT {
                 throw new AssertionError(error.message());
             }
         };
-        try (var client = daemon.client();
+        try (var client = daemon.client(1);
                 var stream = client.produce(new ProduceOpen("orders", true, null), listener, TIMEOUT)) {
             stream.send(0, 2, batch);
             stream.finish(TIMEOUT);

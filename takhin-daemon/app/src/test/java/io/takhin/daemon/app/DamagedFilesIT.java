@@ -12,6 +12,7 @@ import io.takhin.common.admin.member.NodeDrain;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,7 +50,7 @@ class DamagedFilesIT {
 
     private final Random random = new Random(SEED);
     private final Map<TopicPartition, String> faults = new HashMap<>();
-    private ClusterProcesses cluster;
+    private ProcessCluster cluster;
     private List<WrittenTopics> topics;
 
     private enum State {
@@ -61,7 +62,7 @@ class DamagedFilesIT {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void noDamagedFileChangesWhatClientsRead() throws Exception {
-        try (var nodes = new ClusterProcesses(directory, 3)) {
+        try (var nodes = new ProcessCluster(directory, 3)) {
             cluster = nodes;
             cluster.set("TAKHIN_RAFT_DATA_GROUPS", "1");
             // Readers meet the damage before the background check.
@@ -136,11 +137,8 @@ class DamagedFilesIT {
     private void awaitCompaction(WrittenTopics compacted) throws IOException {
         for (int node = 1; node <= 3; node++) {
             var logs = directories(node);
-            cluster.await(
-                    "the compaction",
-                    () -> compacted.partitions().stream()
-                            .noneMatch(
-                                    id -> Files.exists(logs.get(id.toString()).resolve("%020d.log".formatted(0)))));
+            cluster.await("the compaction", () -> compacted.partitions().stream()
+                    .noneMatch(id -> Files.exists(logs.get(id.toString()).resolve("%020d.log".formatted(0)))));
         }
     }
 
@@ -243,7 +241,7 @@ class DamagedFilesIT {
 
     private void restart(int node) throws IOException {
         cluster.start(node);
-        cluster.await("node " + node + " ready", () -> cluster.health(node).ready());
+        cluster.awaitReady(node);
         lead(node);
     }
 
@@ -276,8 +274,7 @@ class DamagedFilesIT {
         }
         assertEquals(node, cluster.leader("data-0"));
         cluster.await(
-                "equal replicas",
-                () -> cluster.call(node, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request())
+                "equal replicas", () -> cluster.call(node, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request())
                         .identical());
         assertTrue(reasons(node).contains("replica-repaired"));
     }

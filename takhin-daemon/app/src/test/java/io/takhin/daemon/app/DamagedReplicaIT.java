@@ -7,6 +7,7 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -42,11 +43,11 @@ class DamagedReplicaIT {
     @TempDir
     private Path directory;
 
-    private ClusterProcesses cluster;
+    private ProcessCluster cluster;
 
     @Test
     void clientsReadEverythingAndTheReplicaIsRepaired() throws Exception {
-        try (var nodes = new ClusterProcesses(directory, 3)) {
+        try (var nodes = new ProcessCluster(directory, 3)) {
             // Given
             cluster = nodes;
             // Readers find the damage, not the background check.

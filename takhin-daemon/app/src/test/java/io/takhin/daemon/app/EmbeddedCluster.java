@@ -6,14 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
-import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.cluster.ClusterRecover;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.SnapshotCreate;
-import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.SecurityStatus;
@@ -29,6 +27,9 @@ import io.takhin.daemon.app.logging.RecentLog;
 import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
+import io.takhin.daemon.harness.TestCluster;
 import io.takhin.junit.process.LocalNodes;
 import io.takhin.raft.file.RaftFiles;
 import java.io.ByteArrayOutputStream;
@@ -40,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,19 +50,19 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 
 /**
- * The daemons of one cluster in this process, where a start takes a fraction of the time that {@link ClusterProcesses}
+ * The daemons of one cluster in this process, where a start takes a fraction of the time that {@link ProcessCluster}
  * needs. They share one log, which replaces that of the tests until the cluster is closed.
  */
-final class EmbeddedCluster implements AutoCloseable {
+final class EmbeddedCluster extends TestCluster implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("takhin.await", 120));
 
@@ -75,8 +77,6 @@ final class EmbeddedCluster implements AutoCloseable {
 
     private final Path directory;
     private final int count;
-    private final Map<String, String> environment = new HashMap<>(Map.of("TAKHIN_RAFT_DATA_GROUPS", "1"));
-    private final LocalNodes addresses = new LocalNodes();
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
     private final StringBuilder checkedLog = new StringBuilder();
     private final Map<Integer, Daemon> running = new ConcurrentSkipListMap<>();
@@ -84,13 +84,10 @@ final class EmbeddedCluster implements AutoCloseable {
 
     /** Chooses addresses for the initial voters from 1 on, without starting them. */
     EmbeddedCluster(Path directory, int count) {
+        super(id -> data(directory, id), new Polling(TIMEOUT, Duration.ofMillis(100)));
         this.directory = directory;
         this.count = count;
-    }
-
-    /** Sets an environment variable for the next starts. */
-    void set(String variable, String value) {
-        environment.put(variable, value);
+        environment.put("TAKHIN_RAFT_DATA_GROUPS", "1");
     }
 
     int[] ids() {
@@ -150,9 +147,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
     /** The same with the list of initial voters, which has the node at the address of its first machine. */
     void startAsInitialVoter(int id, int machine) {
-        start(
-                machine,
-                Map.of("--id", "" + id, "--initial-voters", LocalNodes.voters(IntStream.of(ids()), addresses::raft)));
+        start(machine, Map.of("--id", "" + id, "--initial-voters", LocalNodes.voters(IntStream.of(ids()), this::raft)));
     }
 
     /** Starts nodes that have a directory or wait to be added; does not wait. */
@@ -162,7 +157,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
     private void start(int id, Map<String, String> more) {
         var flags = new HashMap<>(Map.of("--id", "" + id, "--data-dir", data(id).toString()));
-        flags.putAll(Map.of("--raft", raft(id), "--kafka", addresses.kafka(id), "--admin", addresses.admin(id)));
+        flags.putAll(Map.of("--raft", raft(id), "--kafka", kafka(id), "--admin", admin(id)));
         flags.putAll(more);
         if (hasKey() && !more.containsKey("--join-file") && !Files.exists(data(id).resolve("logs"))) {
             flags.put("--cluster-key-file", directory.resolve(KEY).toString());
@@ -289,10 +284,6 @@ final class EmbeddedCluster implements AutoCloseable {
         return directory.resolve(name + "-" + id);
     }
 
-    Path data(int id) {
-        return saved("node", id);
-    }
-
     /** The directory with the segments of a Raft group. */
     Path raftLog(int id, String group) {
         try {
@@ -305,27 +296,14 @@ final class EmbeddedCluster implements AutoCloseable {
         }
     }
 
-    String raft(int id) {
-        return addresses.raft(id);
-    }
-
     /** The nodes that run. */
     List<Integer> running() {
         return List.copyOf(running.keySet());
     }
 
-    String bootstrap() {
-        return running().stream().map(addresses::kafka).collect(Collectors.joining(","));
-    }
-
-    HttpAdminClient client(int id) {
-        return new HttpAdminClient(List.of(Endpoint.parse(addresses.admin(id))));
-    }
-
-    <Q extends Record, R extends Record> R call(int id, AdminMethod<Q, R> method, Q request) {
-        try (var client = client(id)) {
-            return client.call(method, request, TIMEOUT);
-        }
+    @Override
+    protected Collection<Integer> bootstrapNodes() {
+        return running();
     }
 
     /** Sends a request of {@code takhin recover} to a node's socket, which works without a quorum. */
@@ -334,10 +312,6 @@ final class EmbeddedCluster implements AutoCloseable {
                 List.of(new Endpoint(data(id).resolve("admin.sock").toString(), 0)))) {
             return local.call(AdminMethods.CLUSTER_RECOVER, request, TIMEOUT);
         }
-    }
-
-    Health health(int id) {
-        return call(id, AdminMethods.HEALTH, new Health.Request());
     }
 
     /** The messages of the problems with this code in a node's health, one per line. */
@@ -361,10 +335,6 @@ final class EmbeddedCluster implements AutoCloseable {
         await("ready nodes", () -> IntStream.of(ids).allMatch(id -> health(id).ready()));
     }
 
-    List<LeaderShow.GroupLeader> leaders(int id) {
-        return call(id, AdminMethods.LEADER_SHOW, new LeaderShow.Request()).groups();
-    }
-
     /** Makes a node the leader of all Raft groups. A new term closes the open segment. */
     void lead(int id) {
         await("node " + id + " leads", () -> {
@@ -382,23 +352,25 @@ final class EmbeddedCluster implements AutoCloseable {
         }
     }
 
-    /** Waits for a condition. It is false while one of its requests fails. */
-    void await(String what, BooleanSupplier condition) {
-        TakhinException last = null;
-        for (long start = System.nanoTime(); System.nanoTime() - start < TIMEOUT.toNanos(); ) {
+    /** The condition is false while one of its requests fails. */
+    @Override
+    public void await(Supplier<String> what, BooleanSupplier condition) {
+        var last = new AtomicReference<TakhinException>();
+        super.await(() -> what.get() + "; last error " + last.get(), () -> {
             try {
-                if (condition.getAsBoolean()) {
-                    return;
-                }
+                return condition.getAsBoolean();
             } catch (TakhinException e) {
-                last = e;
+                last.set(e);
+                return false;
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-        }
-        var state = running().stream()
-                .map(id -> "\nnode " + id + ": " + health(id).problems())
-                .toList();
-        throw new AssertionError("not within " + TIMEOUT + ": " + what + "; refused " + refusals + state, last);
+        });
+    }
+
+    @Override
+    protected String diagnostics() {
+        var state =
+                running().stream().map(id -> "\nnode " + id + ": " + health(id).problems());
+        return "; refused " + refusals + state.toList();
     }
 
     /** Checks the log since the last call, without that of shutdowns. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,14 +63,14 @@ class HeldSyncsIT {
 
     @Test
     void aClusterAcknowledgesOnlyWhatAMajorityHasSynced() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             for (int id : List.of(1, 2, 3)) {
                 environment(id).forEach(cluster::set);
                 cluster.startAgain(id, 1, 2, 3);
             }
             for (int id : List.of(1, 2, 3)) {
-                cluster.await("node " + id + " ready", () -> cluster.health(id).ready());
+                cluster.awaitReady(id);
             }
 
             // When, Then: two of these pairs include the leader, and one has both followers
@@ -82,10 +83,10 @@ class HeldSyncsIT {
         // Given
         var environment = new HashMap<>(environment(1));
         environment.put("TAKHIN_STORAGE_FLUSH", "always");
-        try (var node = ServeProcess.start(directory.resolve("data"), environment)) {
+        try (var node = ProcessCluster.startSingle(directory.resolve("data"), environment)) {
 
             // When, Then
-            assertWritesWait(node.ready().kafka(), 1, List.of(List.of(1)));
+            assertWritesWait(node.kafka(1), 1, List.of(List.of(1)));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.NodeList;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +17,7 @@ class InitialVotersIT {
 
     @Test
     void formAClusterWithTheDataGroupsOfTheLowestId(@TempDir Path directory) throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // When: each would choose another number, as on machines with different numbers of cores
             for (int id : List.of(3, 2, 1)) {
                 cluster.set("TAKHIN_RAFT_DATA_GROUPS", String.valueOf(id % 3 + 1));

@@ -2,6 +2,7 @@ package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -44,7 +45,7 @@ class KafkaConnectIT {
 
     @Test
     void carriesAFileToATopicAndOnToAFileAlsoOverARestartOfTheWorker() throws Exception {
-        try (var daemon = ServeProcess.startClusterOfOne(
+        try (var daemon = ProcessCluster.startClusterOfOne(
                 directory.resolve("data"), Map.of("TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s"))) {
             // Given
             var in = directory.resolve("in.txt");
@@ -52,9 +53,9 @@ class KafkaConnectIT {
             Files.write(in, lines(0, 100));
 
             // When
-            run(daemon.ready().kafka(), in, out, 100);
+            run(daemon.kafka(1), in, out, 100);
             Files.write(in, lines(100, 150), StandardOpenOption.APPEND);
-            run(daemon.ready().kafka(), in, out, 150);
+            run(daemon.kafka(1), in, out, 150);
 
             // Then
             assertEquals(lines(0, 150), Files.readAllLines(out));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.client.Endpoint;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.kafka.net.RawClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -36,6 +39,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.requests.AlterConfigsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -44,9 +48,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.requests.AlterConfigsRequest;
 
 /** Configured limits cause Kafka's own errors in clients. */
 class KafkaLimitsIT {
@@ -57,11 +58,11 @@ class KafkaLimitsIT {
     @TempDir
     private static Path directory;
 
-    private static ServeProcess daemon;
+    private static ProcessCluster daemon;
 
     @BeforeAll
     static void start() throws Exception {
-        daemon = ServeProcess.startClusterOfOne(
+        daemon = ProcessCluster.startClusterOfOne(
                 directory,
                 Map.of(
                         "TAKHIN_TOPICS_AUTO_CREATE",
@@ -94,7 +95,7 @@ class KafkaLimitsIT {
 
     private static KafkaProducer<String, String> producer(Map<String, Object> more) {
         var config = new HashMap<String, Object>(more);
-        config.put("bootstrap.servers", daemon.ready().kafka());
+        config.put("bootstrap.servers", daemon.kafka(1));
         return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
     }
 
@@ -102,7 +103,7 @@ class KafkaLimitsIT {
         return new KafkaConsumer<>(
                 Map.of(
                         "bootstrap.servers",
-                        daemon.ready().kafka(),
+                        daemon.kafka(1),
                         "group.id",
                         group,
                         "auto.offset.reset",
@@ -205,12 +206,12 @@ class KafkaLimitsIT {
         // Given
         var entity = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, RawClient.ID));
         var limit = new ClientQuotaAlteration.Op("controller_mutation_rate", 0.1);
-        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.ready().kafka()))) {
+        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.kafka(1)))) {
             admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, List.of(limit))))
                     .all()
                     .get();
         }
-        try (var client = new RawClient(Endpoint.parse(daemon.ready().kafka()).port())) {
+        try (var client = new RawClient(Endpoint.parse(daemon.kafka(1)).port())) {
 
             // When
             int created = 0;
@@ -236,7 +237,7 @@ class KafkaLimitsIT {
         // Given
         Map<String, Object> config = Map.of(
                 "bootstrap.servers",
-                daemon.ready().kafka(),
+                daemon.kafka(1),
                 "group.id",
                 "new",
                 "group.protocol",
@@ -259,7 +260,7 @@ class KafkaLimitsIT {
 
     @Test
     void refusesARequestThatCreatesTooManyPartitions() throws Exception {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.ready().kafka()))) {
+        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.kafka(1)))) {
             // Given
             var six = List.of(new NewTopic("a", 6, (short) 1), new NewTopic("b", 6, (short) 1));
 
@@ -282,7 +283,7 @@ class KafkaLimitsIT {
 
     @Test
     void describesMorePartitionsThanAnAnswerHasPageByPage() throws Exception {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.ready().kafka()))) {
+        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.kafka(1)))) {
             // Given
             admin.createTopics(List.of(new NewTopic("paged", 5, (short) 1)))
                     .all()
@@ -329,7 +330,7 @@ class KafkaLimitsIT {
     void showsTheLimitsByKafkasNames() throws Exception {
         // Given
         var node = new ConfigResource(ConfigResource.Type.BROKER, daemon.ready().nodeId());
-        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.ready().kafka()))) {
+        try (var admin = Admin.create(Map.of("bootstrap.servers", daemon.kafka(1)))) {
 
             // When
             var configs = admin.describeConfigs(List.of(node)).all().get().get(node);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.group.ConsumerGroupDescribe;
 import io.takhin.common.admin.group.ConsumerGroupDescription;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -45,11 +46,11 @@ class KafkaStreamsIT {
     @TempDir
     private Path directory;
 
-    private ServeProcess daemon;
+    private ProcessCluster daemon;
 
     @BeforeEach
     void start() throws Exception {
-        daemon = ServeProcess.startClusterOfOne(
+        daemon = ProcessCluster.startClusterOfOne(
                 directory.resolve("data"), Map.of("TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s"));
         try (var admin = Admin.create(client())) {
             admin.createTopics(List.of(new NewTopic("lines", 2, (short) 1), new NewTopic("counts", 1, (short) 1)))
@@ -64,7 +65,7 @@ class KafkaStreamsIT {
     }
 
     private Map<String, Object> client() {
-        return Map.of("bootstrap.servers", daemon.ready().kafka());
+        return Map.of("bootstrap.servers", daemon.kafka(1));
     }
 
     private static Topology wordCount() {
@@ -82,7 +83,7 @@ class KafkaStreamsIT {
         var config = new Properties();
         config.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, protocol);
         config.put(StreamsConfig.APPLICATION_ID_CONFIG, "word-count");
-        config.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, daemon.ready().kafka());
+        config.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, daemon.kafka(1));
         config.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve("state").toString());
         config.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
         config.put(StreamsConfig.DEFAULT_KEY_SERDE_CLASS_CONFIG, Serdes.StringSerde.class);
@@ -126,7 +127,7 @@ class KafkaStreamsIT {
         try (var streams = new KafkaStreams(wordCount(), application(protocol))) {
             streams.start();
             first = counts(10);
-            try (var client = daemon.client()) {
+            try (var client = daemon.client(1)) {
                 described = client.call(
                         AdminMethods.GROUP_DESCRIBE, new ConsumerGroupDescribe.Request("word-count"), AWAIT_TIMEOUT);
             }

@@ -9,6 +9,7 @@ import io.takhin.common.admin.security.QuotaAlter;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.stream.ProduceOpen;
 import io.takhin.daemon.SilentProduce;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,11 +37,11 @@ class KafkaToolsIT {
     @TempDir
     private static Path directory;
 
-    private static ServeProcess daemon;
+    private static ProcessCluster daemon;
 
     @BeforeAll
     static void start() throws Exception {
-        daemon = ServeProcess.startClusterOfOne(
+        daemon = ProcessCluster.startClusterOfOne(
                 directory.resolve("data"),
                 Map.of("TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s", "TAKHIN_TOPICS_AUTO_CREATE", "true"));
     }
@@ -52,7 +53,7 @@ class KafkaToolsIT {
 
     /** Runs a tool with the address, these words and this input; returns its output. */
     private static String run(String input, String tool, String... words) throws IOException, InterruptedException {
-        var ended = KafkaTool.run(directory, daemon.ready().kafka(), input, tool, words);
+        var ended = KafkaTool.run(directory, daemon.kafka(1), input, tool, words);
         assertEquals(0, ended.code(), ended.text());
         return ended.text();
     }
@@ -236,7 +237,7 @@ class KafkaToolsIT {
         // Given: ten seconds allow 1,000,000 bytes
         double unlimitedMs = produce("shop", 600_000);
         var timeout = Duration.ofSeconds(30);
-        try (var admin = daemon.client()) {
+        try (var admin = daemon.client(1)) {
             var quota = new Quota("ANONYMOUS", null, null, Map.of("producer_byte_rate", 100_000.0));
             admin.call(SecurityMethods.QUOTA_ALTER, new QuotaAlter.Request(quota, List.of(), false), timeout);
 
@@ -265,7 +266,7 @@ class KafkaToolsIT {
     /** Sends a record as a client with this id, and returns for how long it was throttled. */
     private static double produce(String client, int bytes) throws Exception {
         var config = Map.<String, Object>of(
-                "bootstrap.servers", daemon.ready().kafka(), "client.id", client, "enable.idempotence", false);
+                "bootstrap.servers", daemon.kafka(1), "client.id", client, "enable.idempotence", false);
         try (var producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             producer.send(new ProducerRecord<>("quotas", new byte[bytes])).get(30, TimeUnit.SECONDS);
             return producer.metrics().values().stream()

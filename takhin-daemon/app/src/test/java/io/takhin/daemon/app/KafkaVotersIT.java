@@ -9,6 +9,7 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.NodeList;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicDescription;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +40,7 @@ class KafkaVotersIT {
 
     @Test
     void addsOneVoterAndRemovesAnotherThatTopicsWereAssignedTo() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             cluster.startVoters(1, 2);
             cluster.startNewcomer(3);
@@ -86,7 +87,7 @@ class KafkaVotersIT {
     }
 
     /** Uses the console tool, through a node that remains a member. */
-    private KafkaTool.Ended removeVoter(ClusterProcesses cluster, int id) throws IOException, InterruptedException {
+    private KafkaTool.Ended removeVoter(ProcessCluster cluster, int id) throws IOException, InterruptedException {
         return KafkaTool.run(
                 directory,
                 cluster.kafka(1),
@@ -111,7 +112,7 @@ class KafkaVotersIT {
                 .toList();
     }
 
-    private static List<List<String>> described(ClusterProcesses cluster) {
+    private static List<List<String>> described(ProcessCluster cluster) {
         return cluster.call(1, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("named")).partitions().stream()
                 .map(TopicDescription.Partition::replicas)
                 .toList();

@@ -3,6 +3,7 @@ package io.takhin.daemon.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.tls.KeyPairFiles;
 import io.takhin.junit.process.FreePorts;
 import java.io.IOException;
@@ -52,7 +53,7 @@ class ListenersAndRacksIT {
     @TempDir
     private static Path directory;
 
-    private static ClusterProcesses cluster;
+    private static ProcessCluster cluster;
     private static final Map<Integer, Integer> tlsPorts = new TreeMap<>();
     private static KeyPairFiles first;
 
@@ -60,7 +61,7 @@ class ListenersAndRacksIT {
     static void start() throws Exception {
         first = KeyPairFiles.make(directory, "first");
         install(first);
-        cluster = new ClusterProcesses(directory, NODES.length);
+        cluster = new ProcessCluster(directory, NODES.length);
         var voters =
                 IntStream.of(NODES).mapToObj(id -> id + "@" + cluster.raft(id)).collect(Collectors.joining(","));
         for (int id : NODES) {
@@ -86,7 +87,7 @@ class ListenersAndRacksIT {
             cluster.start(id, "--initial-voters", voters, "--config", file.toString());
         }
         for (int id : NODES) {
-            cluster.await("node " + id + " ready", () -> cluster.health(id).ready());
+            cluster.awaitReady(id);
         }
         try (var admin = Admin.create(plain())) {
             admin.createTopics(List.of(
@@ -299,7 +300,7 @@ class ListenersAndRacksIT {
             assertEquals(RECORDS, read(consumer, RECORDS).size());
         } finally {
             cluster.start(2, "--config", directory.resolve("node-2.yaml").toString());
-            cluster.await("node 2 ready", () -> cluster.health(2).ready());
+            cluster.awaitReady(2);
         }
     }
 

@@ -8,6 +8,7 @@ import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.security.SecurityAuthorize;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.security.Authorization;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,20 +46,13 @@ class LocalAccountsIT {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         var socket = directory.resolve("admin.sock");
         var data = directory.resolve("data");
-        try (var daemon = ServeProcess.start(data, Map.of("TAKHIN_ADMIN_SOCKET", socket.toString()));
+        try (var daemon = ProcessCluster.startSingle(data, Map.of("TAKHIN_ADMIN_SOCKET", socket.toString()));
                 var operator = new HttpAdminClient(List.of(new Endpoint(socket.toString(), 0)))) {
             operator.call(
                     SecurityMethods.SECURITY_AUTHORIZE,
                     new SecurityAuthorize.Request(Authorization.ENFORCE, false),
                     Duration.ofSeconds(30));
-            var attempts = List.of(
-                    "sh",
-                    "-c",
-                    ATTEMPTS,
-                    "sh",
-                    socket.toString(),
-                    daemon.ready().admin(),
-                    data.toString());
+            var attempts = List.of("sh", "-c", ATTEMPTS, "sh", socket.toString(), daemon.admin(1), data.toString());
 
             // When
             var root = output(attempts);

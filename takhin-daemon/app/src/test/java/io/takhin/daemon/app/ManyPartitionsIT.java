@@ -3,6 +3,7 @@ package io.takhin.daemon.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class ManyPartitionsIT {
 
     @Test
     void needsLessThanAKilobyteAndNoFileForEachAndKnowsTheirOffsetsAfterAKill() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 1)) {
+        try (var cluster = new ProcessCluster(directory, 1)) {
             // Given
             cluster.set("TAKHIN_STORAGE_SCRUB_RATE", "0B");
             cluster.startVoters(1);
@@ -87,7 +88,7 @@ class ManyPartitionsIT {
 
     @Test
     void createsTenThousandTopicsOfOneRequest() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 1)) {
+        try (var cluster = new ProcessCluster(directory, 1)) {
             // Given
             cluster.startVoters(1);
             try (var admin = Admin.create(config(cluster))) {
@@ -104,7 +105,7 @@ class ManyPartitionsIT {
         }
     }
 
-    private static Map<String, Object> config(ClusterProcesses cluster) {
+    private static Map<String, Object> config(ProcessCluster cluster) {
         return Map.of(
                 "bootstrap.servers",
                 cluster.kafka(1),

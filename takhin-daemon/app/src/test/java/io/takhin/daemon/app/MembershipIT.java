@@ -20,6 +20,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.recovery.DirectoryReset;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ class MembershipIT {
 
     @Test
     void losesNothingWhileAllThreeNodesAreReplacedUnderLoad() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 6)) {
+        try (var cluster = new ProcessCluster(directory, 6)) {
             // Given
             cluster.startVoters(1, 2, 3);
             cluster.call(
@@ -78,8 +79,7 @@ class MembershipIT {
                         AdminMethods.NODE_ADD,
                         new NodeAdd.Request(String.valueOf(next), cluster.raft(next), false, false, false));
                 assertEquals(4, added.after().voters().size());
-                cluster.await(
-                        "node " + next + " ready", () -> cluster.health(next).ready());
+                cluster.awaitReady(next);
                 cluster.call(next, AdminMethods.NODE_REMOVE, new NodeRemove.Request(String.valueOf(old), null, false));
                 cluster.exit(old);
             }
@@ -105,7 +105,7 @@ class MembershipIT {
 
     @Test
     void votesWithPromotedLearnersWhenTwoOthersDie() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 5)) {
+        try (var cluster = new ProcessCluster(directory, 5)) {
             // Given
             cluster.startVoters(1, 2, 3);
 
@@ -150,7 +150,7 @@ class MembershipIT {
 
     @Test
     void continuesWithAChangeWhoseLeaderDies() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 4)) {
+        try (var cluster = new ProcessCluster(directory, 4)) {
             // Given
             cluster.startVoters(1, 2, 3);
             cluster.startNewcomer(4);
@@ -186,7 +186,7 @@ class MembershipIT {
         }
     }
 
-    private static NodeList.@Nullable PendingChange change(ClusterProcesses cluster, int node) {
+    private static NodeList.@Nullable PendingChange change(ProcessCluster cluster, int node) {
         try {
             return cluster.call(node, AdminMethods.NODE_LIST, new NodeList.Request())
                     .change();
@@ -197,7 +197,7 @@ class MembershipIT {
     }
 
     /** The node is killed before it answers. */
-    private static void attempt(ClusterProcesses cluster, int node, List<String> voters) {
+    private static void attempt(ProcessCluster cluster, int node, List<String> voters) {
         try {
             cluster.call(node, AdminMethods.NODE_SET_VOTERS, new NodeSetVoters.Request(voters, false));
         } catch (TakhinException e) {
@@ -207,7 +207,7 @@ class MembershipIT {
 
     @Test
     void movesLeadersWhereTheyAreWantedAndGoesBackAtTheDeadline() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 4)) {
+        try (var cluster = new ProcessCluster(directory, 4)) {
             // Given
             cluster.startVoters(1, 2, 3);
 
@@ -238,7 +238,7 @@ class MembershipIT {
 
     @Test
     void givesEachNodeItsLeadersAndANodeThatReturnsToo() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             cluster.startVoters(1, 2, 3);
             cluster.await(
@@ -252,7 +252,7 @@ class MembershipIT {
         }
     }
 
-    private static Set<String> leadersOfData(ClusterProcesses cluster) {
+    private static Set<String> leadersOfData(ProcessCluster cluster) {
         return cluster.call(1, AdminMethods.LEADER_SHOW, new LeaderShow.Request()).groups().stream()
                 .filter(group -> group.group().startsWith("data"))
                 .map(group -> String.valueOf(group.leader()))
@@ -261,7 +261,7 @@ class MembershipIT {
 
     /** Sends unique records until stopped; fails if a record is not acknowledged in the end. */
     private static void produce(
-            ClusterProcesses cluster,
+            ProcessCluster cluster,
             AtomicBoolean stop,
             ConcurrentLinkedQueue<String> acknowledged,
             ConcurrentLinkedQueue<Exception> failures) {
@@ -293,7 +293,7 @@ class MembershipIT {
         }
     }
 
-    private static List<String> read(ClusterProcesses cluster, int wanted) {
+    private static List<String> read(ProcessCluster cluster, int wanted) {
         var values = new ArrayList<String>();
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.kafka(4), "auto.offset.reset", "earliest"),

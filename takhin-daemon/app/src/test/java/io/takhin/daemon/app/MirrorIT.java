@@ -36,6 +36,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.Checksums;
 import io.takhin.common.model.OffsetSpec;
 import io.takhin.common.record.BatchFormat;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -90,21 +91,21 @@ class MirrorIT {
      */
     private static final String COMMITTING = "may still be committing";
 
-    private ClusterProcesses source;
-    private ClusterProcesses target;
+    private ProcessCluster source;
+    private ProcessCluster target;
     private MirrorRig mirror;
     private Admin there;
     private Admin here;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        source = new ClusterProcesses(directory.resolve("source"), 1);
-        target = new ClusterProcesses(directory.resolve("target"), 1);
+        source = new ProcessCluster(directory.resolve("source"), 1);
+        target = new ProcessCluster(directory.resolve("target"), 1);
         source.set("TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL", "1d");
         target.set("TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL", "1s");
         source.startAgain(1, 1);
         target.startVoters(1);
-        source.await("the source", () -> source.health(1).ready());
+        source.awaitReady(1);
         there = admin(source.kafka(1));
         here = admin(target.kafka(1));
         mirror = new MirrorRig(target);
@@ -249,11 +250,10 @@ class MirrorIT {
                         "mirror old");
             }
             assertContains(
-                    assertThrows(
-                                    ExecutionException.class,
-                                    () -> here.createPartitions(Map.of(topic, NewPartitions.increaseTo(3)))
-                                            .all()
-                                            .get())
+                    assertThrows(ExecutionException.class, () -> here.createPartitions(
+                                            Map.of(topic, NewPartitions.increaseTo(3)))
+                                    .all()
+                                    .get())
                             .getMessage(),
                     "mirror old");
 
@@ -287,9 +287,8 @@ class MirrorIT {
         commit(here, "moved", topic, 3);
         try (var consumer = MirrorRig.consumer(target.kafka(1), Map.of("group.id", "joined"))) {
             consumer.subscribe(List.of(topic));
-            target.await(
-                    "an assignment",
-                    () -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+            target.await("an assignment", () -> !consumer.poll(Duration.ofMillis(100))
+                    .isEmpty());
         }
 
         // When
@@ -524,14 +523,12 @@ class MirrorIT {
         readHere("back", topic);
         readHere("mixed", "unrelated");
         here.deleteTopics(List.of(topic)).all().get();
-        target.await(
-                "the deletion of the offsets",
-                () -> here.listConsumerGroupOffsets("back")
-                        .partitionsToOffsetAndMetadata()
-                        .toCompletionStage()
-                        .toCompletableFuture()
-                        .join()
-                        .isEmpty());
+        target.await("the deletion of the offsets", () -> here.listConsumerGroupOffsets("back")
+                .partitionsToOffsetAndMetadata()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join()
+                .isEmpty());
 
         // When
         createTopic(there, topic, 1, Map.of());
@@ -692,10 +689,8 @@ class MirrorIT {
 
         // When
         mirror.pause(false);
-        target.await(
-                "the first records",
-                () -> mirror.status().topics().stream()
-                        .anyMatch(each -> each.name().equals(topic) && each.lagMs() != null));
+        target.await("the first records", () -> mirror.status().topics().stream()
+                .anyMatch(each -> each.name().equals(topic) && each.lagMs() != null));
         target.kill(1);
         target.startVoters(1);
         copy(topic);
@@ -1310,7 +1305,7 @@ class MirrorIT {
         // When
         source.kill(1);
         source.startAgain(1, 1);
-        source.await("the source", () -> source.health(1).ready());
+        source.awaitReady(1);
 
         // Then
         assertEquals(

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.mirror.MirrorStatus.State;
 import io.takhin.common.admin.mirror.MirrorSync;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +59,7 @@ class MirrorKafkaIT {
 
     private final AtomicInteger sent = new AtomicInteger();
     private final AtomicBoolean loading = new AtomicBoolean(true);
-    private ClusterProcesses target;
+    private ProcessCluster target;
     private MirrorRig mirror;
     private Admin admin;
     private String source;
@@ -67,7 +68,7 @@ class MirrorKafkaIT {
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void applicationsNeitherSkipNorRepeatARecordAndAnUncleanElectionStopsItsPartition() throws Exception {
         try (var kafka = new KafkaCluster(directory.resolve("kafka"), 3, "", "");
-                var cluster = new ClusterProcesses(directory.resolve("takhin"), 3);
+                var cluster = new ProcessCluster(directory.resolve("takhin"), 3);
                 var client = Admin.create(
                         Map.of("bootstrap.servers", kafka.bootstrap(), "default.api.timeout.ms", 240_000))) {
             // Given
@@ -170,7 +171,7 @@ class MirrorKafkaIT {
                 target.await("another leader", () -> target.leader(node % 3 + 1) != node);
                 awaitProgress();
                 target.start(node);
-                target.await("the node", () -> target.health(node).ready());
+                target.awaitReady(node);
                 awaitProgress();
                 step("killed a node");
             } finally {

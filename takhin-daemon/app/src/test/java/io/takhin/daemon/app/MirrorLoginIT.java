@@ -17,6 +17,7 @@ import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.AclList;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.protocol.AclBindings;
 import io.takhin.daemon.tls.Pem;
 import io.takhin.junit.process.FreePorts;
@@ -78,7 +79,7 @@ class MirrorLoginIT {
         var tokens = tokenEndpoint();
         try (var kafka = new KafkaCluster(
                         directory.resolve("kafka"), 1, ",SASL_SSL://" + sasl + ",SSL://" + mutual, security());
-                var target = new ClusterProcesses(directory.resolve("takhin"), 1);
+                var target = new ProcessCluster(directory.resolve("takhin"), 1);
                 var admin = Admin.create(
                         Map.of("bootstrap.servers", kafka.bootstrap(), "default.api.timeout.ms", 240_000))) {
             target.startVoters(1);
@@ -167,7 +168,7 @@ class MirrorLoginIT {
         }
     }
 
-    private void keepsAFenceAtTheSource(Admin admin, ClusterProcesses target, String servers) throws Exception {
+    private void keepsAFenceAtTheSource(Admin admin, ProcessCluster target, String servers) throws Exception {
         // Given
         MirrorRig.createTopic(admin, "fenced", 1, Map.of());
         var grant = allow("reader", AclOperation.ALL, ResourceType.TOPIC, "fenced");
@@ -193,7 +194,7 @@ class MirrorLoginIT {
         assertTrue(notes.contains("ssl.client.auth=required"), notes);
     }
 
-    private void reportsWhatTheSourceHides(Admin admin, ClusterProcesses target) throws Exception {
+    private void reportsWhatTheSourceHides(Admin admin, ProcessCluster target) throws Exception {
         // Given
         assertTrue(mirror.sync().notes().toString().contains("shows no matching consumer group, but may hide some"));
         MirrorRig.createTopic(admin, "input", 1, Map.of());

@@ -10,6 +10,7 @@ import io.takhin.common.admin.cluster.SnapshotCreate;
 import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.NodeAdd;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +36,8 @@ class MirrorPlacementIT {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void copiesEveryRecordOnceWhileDataGroupsAreSplitAndMoved() throws Exception {
-        try (var source = new ClusterProcesses(directory.resolve("source"), 1);
-                var target = new ClusterProcesses(directory.resolve("target"), 4)) {
+        try (var source = new ProcessCluster(directory.resolve("source"), 1);
+                var target = new ProcessCluster(directory.resolve("target"), 4)) {
             // Given partitions that start above 0, and replicas that need a snapshot to catch up
             source.startVoters(1);
             target.startVoters(1);

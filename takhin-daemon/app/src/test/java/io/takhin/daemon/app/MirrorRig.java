@@ -16,6 +16,7 @@ import io.takhin.common.admin.mirror.MirrorStatus;
 import io.takhin.common.admin.mirror.MirrorStatus.State;
 import io.takhin.common.admin.mirror.MirrorSync;
 import io.takhin.common.admin.mirror.MirrorVerify;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,15 +41,15 @@ final class MirrorRig {
 
     static final String NAME = "old";
 
-    private final ClusterProcesses target;
+    private final ProcessCluster target;
     private final String name;
     private int node = 1;
 
-    MirrorRig(ClusterProcesses target) {
+    MirrorRig(ProcessCluster target) {
         this(target, NAME);
     }
 
-    MirrorRig(ClusterProcesses target, String name) {
+    MirrorRig(ProcessCluster target, String name) {
         this.name = name;
         this.target = target;
     }
@@ -199,7 +200,7 @@ final class MirrorRig {
             var ends = consumer.endOffsets(partitions(consumer, topic));
             consumer.assign(ends.keySet());
             var all = new ArrayList<ConsumerRecord<String, String>>();
-            long deadline = System.nanoTime() + ClusterProcesses.AWAIT_TIMEOUT.toNanos();
+            long deadline = System.nanoTime() + ProcessCluster.AWAIT_TIMEOUT.toNanos();
             while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
                 assertTrue(System.nanoTime() - deadline < 0, "timed out reading " + topic);
                 consumer.poll(Duration.ofMillis(100)).forEach(all::add);

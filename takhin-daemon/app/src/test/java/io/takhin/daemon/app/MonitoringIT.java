@@ -8,6 +8,7 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.SnapshotCreate;
 import io.takhin.common.admin.security.CaCreate;
 import io.takhin.common.admin.security.SecurityMethods;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.Clone;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +62,7 @@ class MonitoringIT {
     @Test
     void hasDataForEachPanelAndFiresEachAlertByItsCause() throws Exception {
         assumeTrue(PrometheusProcess.isInstalled(), "Prometheus is not installed: apt-get install prometheus");
-        try (var cluster = new ClusterProcesses(directory, 3);
+        try (var cluster = new ProcessCluster(directory, 3);
                 var trouble = new NodeTrouble(cluster)) {
             // Given
             var backup = Files.createDirectory(directory.resolve("backup"));
@@ -114,7 +115,7 @@ class MonitoringIT {
     }
 
     /** Waits under load until each expression has a value. */
-    private static void awaitData(ClusterProcesses cluster, PrometheusProcess prometheus, List<String> expressions)
+    private static void awaitData(ProcessCluster cluster, PrometheusProcess prometheus, List<String> expressions)
             throws Exception {
         try (var producer = producer(cluster)) {
             long longAgoMs = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
@@ -164,13 +165,13 @@ class MonitoringIT {
         return text;
     }
 
-    private static KafkaProducer<String, String> producer(ClusterProcesses cluster) {
+    private static KafkaProducer<String, String> producer(ProcessCluster cluster) {
         return new KafkaProducer<>(
                 Map.of("bootstrap.servers", cluster.kafka(1)), new StringSerializer(), new StringSerializer());
     }
 
     /** A group that has read nothing yet. */
-    private static void commit(ClusterProcesses cluster) {
+    private static void commit(ProcessCluster cluster) {
         var config = Map.<String, Object>of("bootstrap.servers", cluster.kafka(1), "group.id", "billing");
         try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             consumer.commitSync(

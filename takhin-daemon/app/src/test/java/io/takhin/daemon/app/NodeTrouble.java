@@ -3,8 +3,6 @@ package io.takhin.daemon.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.takhin.common.admin.client.Endpoint;
-import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserLogin;
 import io.takhin.common.admin.stream.ConsumeRequest;
@@ -12,6 +10,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.OffsetSpec;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -39,12 +38,12 @@ final class NodeTrouble implements AutoCloseable {
     /** Maximum size of a request of the admin RPC; while it is received, it counts as sixteen times as much. */
     private static final int BODY_BYTES = 1 << 20;
 
-    private final ClusterProcesses cluster;
+    private final ProcessCluster cluster;
     private final List<Socket> sockets = new ArrayList<>();
     private KafkaProducer<byte[], byte[]> producer;
     private ScriptedSource source;
 
-    NodeTrouble(ClusterProcesses cluster) {
+    NodeTrouble(ProcessCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -59,8 +58,7 @@ final class NodeTrouble implements AutoCloseable {
         cluster.set("TAKHIN_STORAGE_FREE_SPACE_RESERVE", "1000TiB");
         cluster.startAgain(2, 1, 2, 3);
         for (int id = 1; id <= 3; id++) {
-            int node = id;
-            cluster.await("node " + id + " ready", () -> cluster.health(node).ready());
+            cluster.awaitReady(id);
         }
         source = new ScriptedSource("mirrored", 1, Map.of(), (_, _) -> new byte[0]);
         new MirrorRig(cluster).create(MirrorRig.plain(source.address()), "none");
@@ -108,10 +106,10 @@ final class NodeTrouble implements AutoCloseable {
             }
         }
         var request = new ConsumeRequest(List.of("orders"), List.of(), OffsetSpec.START, OffsetSpec.END, false, false);
-        try (var client = new HttpAdminClient(List.of(Endpoint.parse(cluster.admin(1))))) {
+        try (var client = cluster.client(1)) {
             cluster.await("node 1 repairs a replica", () -> {
-                try (var stream = client.consume(request, ClusterProcesses.AWAIT_TIMEOUT)) {
-                    stream.next(ClusterProcesses.AWAIT_TIMEOUT);
+                try (var stream = client.consume(request, ProcessCluster.AWAIT_TIMEOUT)) {
+                    stream.next(ProcessCluster.AWAIT_TIMEOUT);
                 } catch (TakhinException offline) {
                     // Until it is repaired.
                 }

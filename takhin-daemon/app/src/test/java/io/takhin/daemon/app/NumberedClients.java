@@ -2,6 +2,7 @@ package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -87,7 +88,7 @@ final class NumberedClients implements AutoCloseable {
     /** Waits until some hundred more numbers were sent and read. */
     void awaitProgress() {
         int wanted = sent.get() + STEP;
-        long deadline = System.nanoTime() + ClusterProcesses.AWAIT_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + ProcessCluster.AWAIT_TIMEOUT.toNanos();
         while (read.get() < wanted) {
             check();
             assertTrue(System.nanoTime() - deadline < 0, read + " of " + wanted + " numbers read");

@@ -22,6 +22,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
 import io.takhin.daemon.JavaCommand;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.FakeProvider;
 import java.io.IOException;
 import java.net.Socket;
@@ -63,12 +64,12 @@ class OidcIT {
     private static FakeProvider provider;
 
     @AutoClose
-    private static ServeProcess daemon;
+    private static ProcessCluster daemon;
 
     @BeforeAll
     static void start() throws Exception {
         provider = FakeProvider.start();
-        daemon = ServeProcess.start(directory.resolve("data"), settings(provider.issuer()));
+        daemon = ProcessCluster.startSingle(directory.resolve("data"), settings(provider.issuer()));
         secure(directory.resolve("data"));
     }
 
@@ -129,11 +130,11 @@ class OidcIT {
     }
 
     /** Kafka's usual settings for a client that gets its tokens from this address. */
-    static Map<String, Object> kafka(ServeProcess node, String endpoint, String client) {
+    static Map<String, Object> kafka(ProcessCluster node, String endpoint, String client) {
         System.setProperty(ALLOWED_URLS, endpoint);
         return new HashMap<>(Map.of(
                 "bootstrap.servers",
-                node.ready().kafka(),
+                node.kafka(1),
                 "security.protocol",
                 "SASL_PLAINTEXT",
                 "sasl.mechanism",
@@ -148,22 +149,21 @@ class OidcIT {
     }
 
     /** The topics that Kafka's client sees with a token. */
-    private static Set<String> topics(ServeProcess node, String token) throws Exception {
+    private static Set<String> topics(ProcessCluster node, String token) throws Exception {
         var file = Files.writeString(Files.createTempFile(directory, "token", ""), token);
         try (var admin = Admin.create(kafka(node, "file:" + file, "unused"))) {
             return admin.listTopics().names().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
-    static void describe(ServeProcess node, String token, String topic) {
-        try (var client =
-                new HttpAdminClient(List.of(Endpoint.parse(node.ready().admin())), new Login(token, null))) {
+    static void describe(ProcessCluster node, String token, String topic) {
+        try (var client = new HttpAdminClient(List.of(Endpoint.parse(node.admin(1))), new Login(token, null))) {
             client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), TIMEOUT);
         }
     }
 
     private static SaslLoginClient connect(String token) throws IOException {
-        var address = Endpoint.parse(daemon.ready().kafka());
+        var address = Endpoint.parse(daemon.kafka(1));
         var client = new SaslLoginClient(new Socket(address.host(), address.port()));
         client.with(token);
         return client;
@@ -231,7 +231,7 @@ class OidcIT {
                 "the token is not signed with a key of the identity provider",
                 assertInstanceOf(SaslAuthenticationException.class, forged.getCause())
                         .getMessage());
-        var log = daemon.log();
+        var log = daemon.log(1);
         assertTrue(log.contains("Kafka client: the token has expired"), log);
         assertFalse(log.contains("eyJ"), log);
     }
@@ -284,7 +284,7 @@ class OidcIT {
             // Given
             own.down(true);
             var token = own.token("app");
-            try (var node = ServeProcess.start(data.resolve("data"), settings(own.issuer()));
+            try (var node = ProcessCluster.startSingle(data.resolve("data"), settings(own.issuer()));
                     var operator = operator(data.resolve("data"))) {
                 secure(data.resolve("data"));
 
@@ -308,7 +308,7 @@ class OidcIT {
 
             // When
             own.down(true);
-            try (var node = ServeProcess.start(data.resolve("data"), settings(own.issuer()))) {
+            try (var node = ProcessCluster.startSingle(data.resolve("data"), settings(own.issuer()))) {
                 // Then
                 assertEquals(Set.of("orders"), topics(node, token));
             }
@@ -330,7 +330,7 @@ class OidcIT {
         var settings = Map.of("TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext");
 
         // When
-        try (var _ = ServeProcess.start(program, data.resolve("data"), settings)) {
+        try (var _ = ProcessCluster.startSingle(program, data.resolve("data"), settings)) {
             secure(data.resolve("data"));
         }
 

@@ -31,6 +31,7 @@ import io.takhin.common.security.Acl.ResourceType;
 import io.takhin.common.security.Authorization;
 import io.takhin.daemon.SilentProduce;
 import io.takhin.daemon.admin.SampleRequests;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.kafka.EveryVersionIT;
 import io.takhin.daemon.kafka.net.RawClient;
 import io.takhin.testing.Clone;
@@ -164,20 +165,19 @@ class PermissionsIT {
     @Test
     void everyMethodAndApiNeedsThePermissionsInTheDocumentation() throws Exception {
         // Given
-        try (var daemon = ServeProcess.startClusterOfOne(
+        try (var daemon = ProcessCluster.startClusterOfOne(
                         directory.resolve("data"), Map.of("TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s"));
                 var operator = new HttpAdminClient(List.of(
                         new Endpoint(directory.resolve("data/admin.sock").toString(), 0)))) {
-            var known = resources(daemon.ready().kafka());
+            var known = resources(daemon.kafka(1));
             var token = lock(operator);
             awaitLag(operator);
-            var address = Endpoint.parse(daemon.ready().admin());
-            int kafkaPort = Endpoint.parse(daemon.ready().kafka()).port();
+            var address = Endpoint.parse(daemon.admin(1));
+            int kafkaPort = Endpoint.parse(daemon.kafka(1)).port();
             try (var user = new HttpAdminClient(List.of(address), new Login(token, null));
                     var http = HttpClient.newHttpClient();
                     var kafka = new RawClient(kafkaPort)) {
-                var methods = methods(
-                        user, http, URI.create("http://" + daemon.ready().admin()), token);
+                var methods = methods(user, http, URI.create("http://" + daemon.admin(1)), token);
                 var apis = apis(kafka, known);
 
                 // When
@@ -192,7 +192,7 @@ class PermissionsIT {
                 assertEquals(Files.exists(PAGE) ? Files.readString(PAGE) : "", text, REGENERATE);
                 showsNothingOfHiddenTopics(operator, methods);
             } catch (IOException e) {
-                var lines = daemon.log()
+                var lines = daemon.log(1)
                         .lines()
                         .filter(line -> !line.contains("audit"))
                         .toList();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.SnapshotCreate;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PortableSystemIT {
     @Test
     void aClusterKeepsItsRecordsOverAKillOfAllNodes(@TempDir Path directory) throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             cluster.set(
                     "JAVA_TOOL_OPTIONS",

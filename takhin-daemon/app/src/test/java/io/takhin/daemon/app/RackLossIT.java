@@ -9,6 +9,7 @@ import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.Problem;
 import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.member.NodeList;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +34,7 @@ class RackLossIT {
 
     @Test
     void servesClientsWithoutTheLargeRackAndMovesVotesWithinIt() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, NODES.length)) {
+        try (var cluster = new ProcessCluster(directory, NODES.length)) {
             // Given
             for (int id : NODES) {
                 start(cluster, id);
@@ -80,12 +81,12 @@ class RackLossIT {
         }
     }
 
-    private static void start(ClusterProcesses cluster, int id) throws IOException {
+    private static void start(ProcessCluster cluster, int id) throws IOException {
         cluster.set("TAKHIN_NODE_RACK", "aaabc".substring(id - 1, id));
         cluster.startAgain(id, NODES);
     }
 
-    private static List<Integer> inRackA(ClusterProcesses cluster, boolean standby) {
+    private static List<Integer> inRackA(ProcessCluster cluster, boolean standby) {
         return cluster.call(4, AdminMethods.NODE_LIST, new NodeList.Request()).nodes().stream()
                 .filter(member -> Boolean.TRUE.equals(member.standby()) == standby && "a".equals(member.rack()))
                 .map(member -> Integer.parseInt(member.id()))
@@ -93,7 +94,7 @@ class RackLossIT {
     }
 
     /** Needs the metadata twice: for the topic, and for the id of the producer. */
-    private static void createAndWrite(ClusterProcesses cluster, String topic) throws Exception {
+    private static void createAndWrite(ProcessCluster cluster, String topic) throws Exception {
         var config = Map.<String, Object>of("bootstrap.servers", cluster.kafka(4) + "," + cluster.kafka(5));
         try (var admin = Admin.create(config);
                 var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {

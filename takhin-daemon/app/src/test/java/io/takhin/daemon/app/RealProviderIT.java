@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.oidc.ProviderClient;
 import io.takhin.daemon.browser.Chromium;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.junit.process.FreePorts;
 import io.takhin.testing.FakeProvider;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ class RealProviderIT {
     private static Process provider;
 
     @AutoClose
-    private static ServeProcess daemon;
+    private static ProcessCluster daemon;
 
     private static String issuer;
 
@@ -54,7 +55,7 @@ class RealProviderIT {
         var settings = OidcIT.settings(issuer);
         settings.put("TAKHIN_OIDC_UI_CLIENT_ID", "takhin-ui");
         // First, because the provider has to know the address of the web UI.
-        daemon = ServeProcess.start(directory.resolve("data"), settings);
+        daemon = ProcessCluster.startSingle(directory.resolve("data"), settings);
         OidcIT.secure(directory.resolve("data"));
         var builder = new ProcessBuilder(
                         "node", "src/test/resources/oidc/provider.cjs", "" + port, webUi(), FakeProvider.SECRET)
@@ -65,7 +66,7 @@ class RealProviderIT {
     }
 
     private static String webUi() {
-        return "http://" + daemon.ready().admin() + "/";
+        return "http://" + daemon.admin(1) + "/";
     }
 
     @Test
@@ -122,8 +123,8 @@ class RealProviderIT {
             assertEquals(List.of("oidc:alice"), tab.texts("footer bdi"));
             assertEquals(webUi() + "#/topics", tab.evaluate("location.href").asText());
             assertTrue(tab.evaluate("sessionStorage.getItem('takhin.oidc')").isNull());
-            assertTrue(daemon.log().contains("oidc.login"), "the audit log has the login");
-            assertFalse(daemon.log().contains("eyJ"));
+            assertTrue(daemon.log(1).contains("oidc.login"), "the audit log has the login");
+            assertFalse(daemon.log(1).contains("eyJ"));
         }
     }
 }

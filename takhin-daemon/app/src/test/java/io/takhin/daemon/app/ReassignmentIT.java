@@ -11,6 +11,7 @@ import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicDescription;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicSummary;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ class ReassignmentIT {
 
     @Test
     void movesPartitionsAndChangesTheReplicationFactorUnderLoad() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 4)) {
+        try (var cluster = new ProcessCluster(directory, 4)) {
             // Given
             cluster.set("TAKHIN_RAFT_DATA_GROUPS", "4");
             cluster.startVoters(1, 2, 3, 4);
@@ -75,7 +76,7 @@ class ReassignmentIT {
         }
     }
 
-    private void moves(ClusterProcesses cluster, Admin admin) throws Exception {
+    private void moves(ProcessCluster cluster, Admin admin) throws Exception {
         // Given
         var before = replicas(admin, 0);
         var ofSibling = replicas(admin, 4);
@@ -126,7 +127,7 @@ class ReassignmentIT {
         assertEquals(now, replicas(admin, 0));
     }
 
-    private void executesAGeneratedPlan(ClusterProcesses cluster, Admin admin) throws Exception {
+    private void executesAGeneratedPlan(ProcessCluster cluster, Admin admin) throws Exception {
         // Given
         var topics = Files.writeString(
                 directory.resolve("topics.json"), "{\"version\":1,\"topics\":[{\"topic\":\"" + TOPIC + "\"}]}");
@@ -162,7 +163,7 @@ class ReassignmentIT {
                 verified);
     }
 
-    private static void changesTheReplicationFactor(ClusterProcesses cluster, Admin admin) throws Exception {
+    private static void changesTheReplicationFactor(ProcessCluster cluster, Admin admin) throws Exception {
         cluster.call(1, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(false, false, null));
         get(admin.alterPartitionReassignments(Map.of(
                         new TopicPartition(TOPIC, 1),
@@ -196,14 +197,14 @@ class ReassignmentIT {
         }
     }
 
-    private static TopicSummary listed(ClusterProcesses cluster) {
+    private static TopicSummary listed(ProcessCluster cluster) {
         return cluster.call(1, AdminMethods.TOPIC_LIST, new TopicList.Request(false)).topics().stream()
                 .filter(topic -> topic.name().equals(TOPIC))
                 .findAny()
                 .orElseThrow();
     }
 
-    private static boolean isAtRest(ClusterProcesses cluster) {
+    private static boolean isAtRest(ProcessCluster cluster) {
 
         return cluster.call(1, AdminMethods.CLUSTER_BALANCE, new ClusterBalance.Request(true, false, null))
                 .moves()
@@ -211,7 +212,7 @@ class ReassignmentIT {
     }
 
     /** A move to a node that is down stays in progress. */
-    private static void cancels(ClusterProcesses cluster, Admin admin) throws Exception {
+    private static void cancels(ProcessCluster cluster, Admin admin) throws Exception {
         // Given
         var before = replicas(admin, 0);
         int down = other(before);
@@ -251,7 +252,7 @@ class ReassignmentIT {
         }
     }
 
-    private String tool(ClusterProcesses cluster, Path plan, String... words) throws Exception {
+    private String tool(ProcessCluster cluster, Path plan, String... words) throws Exception {
         var all = Stream.concat(Stream.of("--reassignment-json-file", plan.toString()), Stream.of(words));
         var ended = KafkaTool.run(directory, cluster.kafka(2), "", TOOL, all.toArray(String[]::new));
         assertEquals(0, ended.code(), ended::text);

@@ -21,6 +21,7 @@ import io.takhin.daemon.cluster.Recoveries;
 import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.PendingRecovery;
 import io.takhin.daemon.core.metadata.MetadataMachine;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ class RecoveryIT {
     @Test
     void continuesWithOneOfThreeNodesAndKeepsTheOthersOut() throws Exception {
         var volume = volume();
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given: Raft logs on another file system, and the lost nodes have a topic that the survivor lacks
             for (int id = 1; id <= 3; id++) {
                 cluster.set("TAKHIN_RAFT_DIR", volume.resolve("" + id).toString());
@@ -150,7 +151,7 @@ class RecoveryIT {
         }
     }
 
-    private static long newProducerId(ClusterProcesses cluster) throws Exception {
+    private static long newProducerId(ProcessCluster cluster) throws Exception {
         Map<String, Object> settings = Map.of("bootstrap.servers", cluster.kafka(2));
         var partition = new TopicPartition("late", 0);
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
@@ -161,7 +162,7 @@ class RecoveryIT {
         }
     }
 
-    private static void create(ClusterProcesses cluster, int node, String topic, int replicas) {
+    private static void create(ProcessCluster cluster, int node, String topic, int replicas) {
         cluster.call(
                 node, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(topic, 2, replicas, Map.of(), false, false));
     }

@@ -22,6 +22,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -50,12 +51,12 @@ class RevokedLoginsIT {
     @TempDir
     private static Path directory;
 
-    private static ClusterProcesses cluster;
+    private static ProcessCluster cluster;
     private static HttpAdminClient operator;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new ClusterProcesses(directory, 3);
+        cluster = new ProcessCluster(directory, 3);
         cluster.set("TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext");
         cluster.set("TAKHIN_KAFKA_SASL_MECHANISMS", "PLAIN");
         cluster.set("TAKHIN_TOPICS_AUTO_CREATE", "true");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.tls.KeyPairFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ class SecureClientsIT {
                 client.certificate().toString(),
                 "TAKHIN_TOPICS_AUTO_CREATE",
                 "true");
-        try (var daemon = ServeProcess.startClusterOfOne(directory.resolve("tls"), environment)) {
+        try (var daemon = ProcessCluster.startClusterOfOne(directory.resolve("tls"), environment)) {
             var stranger = config(daemon, "SSL");
             var known = withCertificate(stranger, client);
             // With the same issuer's name, or the client would not even present it.
@@ -109,7 +110,7 @@ class SecureClientsIT {
                     "TAKHIN_KAFKA_TLS_CERTIFICATE_FILE", node.certificate().toString());
             environment.put("TAKHIN_KAFKA_TLS_KEY_FILE", node.key().toString());
         }
-        try (var daemon = ServeProcess.startClusterOfOne(directory.resolve(protocol), environment)) {
+        try (var daemon = ProcessCluster.startClusterOfOne(directory.resolve(protocol), environment)) {
             var base = config(daemon, protocol.toUpperCase(Locale.ROOT).replace('-', '_'));
 
             // When
@@ -124,13 +125,13 @@ class SecureClientsIT {
                         mechanism);
             }
             assertInstanceOf(SaslAuthenticationException.class, refusal(login(base, "PLAIN", "mallory", PASSWORD)));
-            assertFalse(daemon.log().contains("proper"), "the password is in the log");
+            assertFalse(daemon.log(1).contains("proper"), "the password is in the log");
         }
     }
 
-    private static Map<String, Object> config(ServeProcess daemon, String protocol) throws Exception {
+    private static Map<String, Object> config(ProcessCluster daemon, String protocol) throws Exception {
         var config = new HashMap<String, Object>();
-        config.put("bootstrap.servers", daemon.ready().kafka());
+        config.put("bootstrap.servers", daemon.kafka(1));
         config.put("security.protocol", protocol);
         config.put("ssl.truststore.type", "PEM");
         config.put("ssl.truststore.certificates", Files.readString(node.certificate()));

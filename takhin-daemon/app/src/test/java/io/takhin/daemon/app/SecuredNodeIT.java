@@ -36,6 +36,7 @@ import io.takhin.common.security.Acl;
 import io.takhin.common.security.Acl.Operation;
 import io.takhin.common.security.Acl.ResourceType;
 import io.takhin.common.security.Authorization;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.kafka.ShareClients;
 import java.io.IOException;
 import java.net.Socket;
@@ -96,12 +97,12 @@ class SecuredNodeIT {
     @TempDir
     private static Path directory;
 
-    private static ServeProcess daemon;
+    private static ProcessCluster daemon;
     private static AdminClient operator;
 
     @BeforeAll
     static void start() throws Exception {
-        daemon = ServeProcess.startClusterOfOne(
+        daemon = ProcessCluster.startClusterOfOne(
                 directory.resolve("data"),
                 Map.of(
                         "TAKHIN_KAFKA_PROTOCOL",
@@ -149,7 +150,7 @@ class SecuredNodeIT {
         var module = mechanism.equals("PLAIN")
                 ? "org.apache.kafka.common.security.plain.PlainLoginModule"
                 : "org.apache.kafka.common.security.scram.ScramLoginModule";
-        config.put("bootstrap.servers", daemon.ready().kafka());
+        config.put("bootstrap.servers", daemon.kafka(1));
         config.put("security.protocol", "SASL_PLAINTEXT");
         config.put("sasl.mechanism", mechanism);
         config.put("sasl.jaas.config", module + " required username=\"" + user + "\" password=\"" + password + "\";");
@@ -238,7 +239,7 @@ class SecuredNodeIT {
     void closesTheConnectionsOfADeletedUser() throws Exception {
         // Given
         put("carol", false);
-        var address = daemon.ready().kafka().split(":", -1);
+        var address = daemon.kafka(1).split(":", -1);
         try (var socket = new Socket(address[0], Integer.parseInt(address[1]));
                 var login = new SaslLoginClient(socket)) {
             login.as("carol", PASSWORD);
@@ -259,7 +260,7 @@ class SecuredNodeIT {
         var token = operator.call(
                 SecurityMethods.TOKEN_CREATE, new TokenCreate.Request("heidi", TIMEOUT.toMillis(), false), TIMEOUT);
         try (var heidi =
-                new HttpAdminClient(List.of(Endpoint.parse(daemon.ready().admin())), new Login(token.token(), null))) {
+                new HttpAdminClient(List.of(Endpoint.parse(daemon.admin(1))), new Login(token.token(), null))) {
 
             // When
             var changed = heidi.call(SecurityMethods.USER_PUT, own("another horse", PASSWORD, true), TIMEOUT);
@@ -297,9 +298,8 @@ class SecuredNodeIT {
                         new TokenCreate.Request("judy", TIMEOUT.toMillis(), false),
                         TIMEOUT)
                 .token();
-        var address = Endpoint.parse(daemon.ready().kafka());
-        try (var judy = new HttpAdminClient(
-                        List.of(Endpoint.parse(daemon.ready().admin())), new Login(token, null));
+        var address = Endpoint.parse(daemon.kafka(1));
+        try (var judy = new HttpAdminClient(List.of(Endpoint.parse(daemon.admin(1))), new Login(token, null));
                 var kafka = new SaslLoginClient(new Socket(address.host(), address.port()))) {
             kafka.with(token);
 
@@ -380,7 +380,7 @@ class SecuredNodeIT {
         var data = directory.resolve("restarted");
         var socket = new Endpoint(data.resolve("admin.sock").toString(), 0);
         var settings = Map.of("TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext", "TAKHIN_KAFKA_SASL_MECHANISMS", "PLAIN");
-        try (var first = ServeProcess.startClusterOfOne(data, settings);
+        try (var first = ProcessCluster.startClusterOfOne(data, settings);
                 var local = new HttpAdminClient(List.of(socket))) {
             local.call(
                     SecurityMethods.USER_PUT,
@@ -390,17 +390,17 @@ class SecuredNodeIT {
                     SecurityMethods.SECURITY_AUTHORIZE,
                     new SecurityAuthorize.Request(Authorization.ENFORCE, false),
                     TIMEOUT);
-            first.signal("KILL");
+            first.terminate(1, "KILL");
         }
 
         // When
-        try (var second = ServeProcess.startClusterOfOne(data, settings);
-                var nobody = second.client()) {
+        try (var second = ProcessCluster.startClusterOfOne(data, settings);
+                var nobody = second.client(1)) {
 
             // Then
             assertEquals(ErrorCode.UNAUTHENTICATED, refusal(nobody, "any"));
             var config = new HashMap<>(as("ops", PASSWORD, "PLAIN"));
-            config.put("bootstrap.servers", second.ready().kafka());
+            config.put("bootstrap.servers", second.kafka(1));
             listTopics(config);
         }
     }
@@ -418,7 +418,7 @@ class SecuredNodeIT {
         // When
         var added = KafkaTool.run(
                 directory,
-                daemon.ready().kafka(),
+                daemon.kafka(1),
                 "",
                 tool,
                 "--command-config",
@@ -432,7 +432,7 @@ class SecuredNodeIT {
                 "tooled");
         var removed = KafkaTool.run(
                 directory,
-                daemon.ready().kafka(),
+                daemon.kafka(1),
                 "",
                 tool,
                 "--command-config",
@@ -448,7 +448,7 @@ class SecuredNodeIT {
 
         var configured = KafkaTool.run(
                 directory,
-                daemon.ready().kafka(),
+                daemon.kafka(1),
                 "",
                 "org.apache.kafka.tools.ConfigCommand",
                 "--command-config",
@@ -462,7 +462,7 @@ class SecuredNodeIT {
                 "dave");
         var described = KafkaTool.run(
                 directory,
-                daemon.ready().kafka(),
+                daemon.kafka(1),
                 "",
                 "org.apache.kafka.tools.ConfigCommand",
                 "--command-config",
@@ -565,7 +565,7 @@ class SecuredNodeIT {
             failure(() -> mallory.deleteTopics(List.of("audited")).all().get(60, TimeUnit.SECONDS));
             failure(() -> mallory.describeTopics(many).allTopicNames().get(60, TimeUnit.SECONDS));
         }
-        var address = List.of(Endpoint.parse(daemon.ready().admin()));
+        var address = List.of(Endpoint.parse(daemon.admin(1)));
         try (var nobody = new HttpAdminClient(address)) {
             var guess = new UserLogin.Request("judy", "guess");
             assertThrows(TakhinException.class, () -> nobody.call(SecurityMethods.LOGIN, guess, TIMEOUT));
@@ -584,7 +584,7 @@ class SecuredNodeIT {
         }
 
         // Then
-        var lines = daemon.log()
+        var lines = daemon.log(1)
                 .lines()
                 .flatMap(line -> AuditLine.of(line).stream())
                 .map(AuditLine::text)
@@ -613,14 +613,13 @@ class SecuredNodeIT {
         // Given
         put("frank", false);
         allow("frank", Operation.DESCRIBE, ResourceType.TOPIC, "orders-");
-        try (var nobody = daemon.client()) {
+        try (var nobody = daemon.client(1)) {
             assertEquals(ErrorCode.UNAUTHENTICATED, refusal(nobody, "payroll"));
         }
         var token = operator.call(
                 SecurityMethods.TOKEN_CREATE, new TokenCreate.Request("frank", TIMEOUT.toMillis(), false), TIMEOUT);
         var login = new Login(token.token(), null);
-        try (var frank =
-                new HttpAdminClient(List.of(Endpoint.parse(daemon.ready().admin())), login)) {
+        try (var frank = new HttpAdminClient(List.of(Endpoint.parse(daemon.admin(1))), login)) {
 
             // When
             var seen = frank.call(AdminMethods.TOPIC_LIST, new TopicList.Request(false), TIMEOUT);
@@ -654,10 +653,10 @@ class SecuredNodeIT {
         var dump = operator.call(AdminMethods.DEBUG_DUMP, new DebugDump.Request(), TIMEOUT);
 
         // Then
-        var shown = dump.files() + daemon.log();
+        var shown = dump.files() + daemon.log(1);
         assertFalse(shown.contains(PASSWORD), "a password is shown");
         assertFalse(shown.contains("storedKey"), "keys are shown");
-        assertTrue(daemon.log().contains("\"operation\":\"user.put\",\"resource\":\"grace\""), "no audit");
+        assertTrue(daemon.log(1).contains("\"operation\":\"user.put\",\"resource\":\"grace\""), "no audit");
         try (var files = Files.walk(directory.resolve("data"))) {
             for (var file : files.toList()) {
                 var mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
@@ -696,7 +695,7 @@ class SecuredNodeIT {
         put("mallet", false);
         allow("mallet", Operation.ALL, ResourceType.GROUP, "payers");
         var ops = as("ops", PASSWORD, "PLAIN");
-        var kafka = daemon.ready().kafka();
+        var kafka = daemon.kafka(1);
         try (var owner = Admin.create(ops);
                 var other = Admin.create(as("mallet", PASSWORD, "PLAIN"))) {
             MirrorRig.createTopic(owner, "salaries", 1, Map.of());

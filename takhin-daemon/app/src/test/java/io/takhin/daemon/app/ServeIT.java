@@ -21,6 +21,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
 import io.takhin.daemon.app.directory.DirectoryFormat;
 import io.takhin.daemon.app.directory.StandaloneFiles;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.kafka.net.RawClient;
 import io.takhin.junit.process.FreePorts;
 import java.io.IOException;
@@ -78,7 +79,7 @@ class ServeIT {
     }
 
     /** Produces records one by one; returns the number of acknowledged ones. */
-    private static int produce(ServeProcess daemon, String... values) {
+    private static int produce(ProcessCluster daemon, String... values) {
         var acked = new AtomicInteger();
         var listener = new ProduceStream.Listener() {
             @Override
@@ -96,7 +97,7 @@ class ServeIT {
                 throw new AssertionError(error.message());
             }
         };
-        try (var client = daemon.client();
+        try (var client = daemon.client(1);
                 var stream = client.produce(new ProduceOpen("orders", true, null), listener, TIMEOUT)) {
             for (int i = 0; i < values.length; i++) {
                 stream.send(i, 0, batch(values[i]));
@@ -106,10 +107,10 @@ class ServeIT {
         return acked.get();
     }
 
-    private static List<String> consume(ServeProcess daemon) {
+    private static List<String> consume(ProcessCluster daemon) {
         var request = new ConsumeRequest(List.of("orders"), List.of(), OffsetSpec.START, OffsetSpec.END, false, false);
         var values = new ArrayList<String>();
-        try (var client = daemon.client();
+        try (var client = daemon.client(1);
                 var stream = client.consume(request, TIMEOUT)) {
             for (var frame = stream.next(TIMEOUT); frame.isPresent(); frame = stream.next(TIMEOUT)) {
                 MemoryRecords.readableRecords(frame.get().batches())
@@ -123,15 +124,16 @@ class ServeIT {
 
     @Test
     void anOnlyNodeKeepsItsConnectionsOverAPause() throws Exception {
-        try (var daemon = ServeProcess.startClusterOfOne(directory.resolve("data"), Map.of());
-                var client =
-                        new RawClient(Endpoint.parse(daemon.ready().kafka()).port())) {
+        try (var daemon = ProcessCluster.startClusterOfOne(directory.resolve("data"), Map.of());
+                var client = new RawClient(Endpoint.parse(daemon.kafka(1)).port())) {
             // Given
             client.send(ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData(), 0);
             client.receive();
 
             // When
-            daemon.pause(Duration.ofSeconds(3));
+            daemon.signal(1, "STOP");
+            Pause.of(Duration.ofSeconds(3));
+            daemon.signal(1, "CONT");
             Pause.of(Duration.ofSeconds(2));
             client.send(ApiKeys.API_VERSIONS, (short) 0, new ApiVersionsRequestData(), 1);
 
@@ -145,42 +147,42 @@ class ServeIT {
         // Given
         var data = directory.resolve("data");
         String cluster;
-        try (var daemon = ServeProcess.start(data)) {
+        try (var daemon = ProcessCluster.startSingle(data)) {
             cluster = daemon.ready().clusterId();
             assertEquals(2, produce(daemon, "a", "b"));
 
             // When
-            int code = daemon.signal("TERM");
+            int code = daemon.terminate(1, "TERM");
 
             // Then
             assertEquals(143, code);
-            assertTrue(daemon.log().contains("\"closed\""), daemon.log());
+            assertTrue(daemon.log(1).contains("\"closed\""), daemon.log(1));
             assertTrue(Files.exists(data.resolve("meta/CLEAN")), "no mark of an orderly end");
         }
         assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(data)));
-        try (var daemon = ServeProcess.start(data)) {
+        try (var daemon = ProcessCluster.startSingle(data)) {
             assertEquals(cluster, daemon.ready().clusterId());
             assertEquals(List.of("a", "b"), consume(daemon));
-            assertEquals(130, daemon.signal("INT"));
+            assertEquals(130, daemon.terminate(1, "INT"));
         }
     }
 
     @Test
     void endsSoonWhileARecordIsWaitedFor() throws IOException, InterruptedException {
         // Given
-        try (var daemon = ServeProcess.start(directory.resolve("data"))) {
+        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"))) {
             produce(daemon, "a");
             var follow = new ConsumeRequest(List.of("orders"), List.of(), OffsetSpec.END, null, false, false);
-            try (var client = daemon.client();
+            try (var client = daemon.client(1);
                     var stream = client.consume(follow, TIMEOUT)) {
 
                 // When
-                int code = daemon.signal("TERM");
+                int code = daemon.terminate(1, "TERM");
 
                 // Then
                 assertEquals(143, code);
                 assertThrows(TakhinException.class, () -> stream.next(TIMEOUT));
-                assertTrue(daemon.log().contains("\"closed\""), daemon.log());
+                assertTrue(daemon.log(1).contains("\"closed\""), daemon.log(1));
             }
         }
     }
@@ -189,23 +191,23 @@ class ServeIT {
     void comesBackAfterKillNineWithWhatWasAcknowledged() throws IOException, InterruptedException {
         // Given
         var data = directory.resolve("data");
-        try (var daemon = ServeProcess.start(data)) {
+        try (var daemon = ProcessCluster.startSingle(data)) {
             assertEquals(3, produce(daemon, "a", "b", "c"));
 
             // When
-            int code = daemon.signal("KILL");
+            int code = daemon.terminate(1, "KILL");
 
             // Then
             assertEquals(137, code);
         }
-        try (var daemon = ServeProcess.start(data)) {
+        try (var daemon = ProcessCluster.startSingle(data)) {
             assertEquals(List.of("a", "b", "c"), consume(daemon));
         }
     }
 
-    private static KafkaProducer<String, String> producer(ServeProcess daemon, Map<String, Object> more) {
+    private static KafkaProducer<String, String> producer(ProcessCluster daemon, Map<String, Object> more) {
         var config = new HashMap<>(more);
-        config.put("bootstrap.servers", daemon.ready().kafka());
+        config.put("bootstrap.servers", daemon.kafka(1));
         return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
     }
 
@@ -251,8 +253,8 @@ class ServeIT {
                 "http://127.0.0.1:" + registry.getAddress().getPort(),
                 "TAKHIN_UI_SCHEMA_REGISTRY_LOGIN_FILE",
                 login.toString());
-        try (var daemon = ServeProcess.start(directory.resolve("data"), page);
-                var client = daemon.client()) {
+        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"), page);
+                var client = daemon.client(1)) {
             produce(daemon, "\0\0\0\0\7\4hi");
             var request = new RecordRead.Request("orders", List.of(), null, List.of(), 0, null, 0, null, null);
 
@@ -273,8 +275,8 @@ class ServeIT {
 
     @Test
     void findsTheCommittedRecordsWithAKeyAndFollowsThem() throws Exception {
-        try (var daemon = ServeProcess.start(directory.resolve("data"));
-                var client = daemon.client();
+        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"));
+                var client = daemon.client(1);
                 var transactional = producer(daemon, Map.of("transactional.id", "t", "compression.type", "lz4"))) {
             // Given
             for (var type : List.of("gzip", "snappy", "zstd")) {
@@ -326,16 +328,16 @@ class ServeIT {
     void refusesASecondProcessOnTheSameDirectory() throws IOException, InterruptedException {
         // Given
         var data = directory.resolve("data");
-        try (var daemon = ServeProcess.start(data);
-                var client = daemon.client()) {
+        try (var daemon = ProcessCluster.startSingle(data);
+                var client = daemon.client(1)) {
 
             // When
-            var second = ServeProcess.runToEnd("--data-dir", data.toString(), "--admin", "127.0.0.1:0");
+            var second = runToEnd("--data-dir", data.toString(), "--admin", "127.0.0.1:0");
 
             // Then
             assertEquals(4, second.code());
             assertTrue(
-                    second.log().contains("data directory " + data + " is in use by process " + daemon.pid()),
+                    second.log().contains("data directory " + data + " is in use by process " + daemon.pid(1)),
                     second.log());
             assertTrue(client.call(AdminMethods.HEALTH, new Health.Request(), TIMEOUT)
                     .problems()
@@ -352,8 +354,7 @@ class ServeIT {
         Files.createFile(StandaloneFiles.syncedOffsets(data));
 
         // When
-        var refused = ServeProcess.runToEnd(
-                "--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0");
+        var refused = runToEnd("--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0");
 
         // Then
         assertEquals(1, refused.code());
@@ -368,7 +369,7 @@ class ServeIT {
         var identity = Files.writeString(data.resolve("node.json"), "{\"nodeId\":1,\"cl");
 
         // When
-        var refused = ServeProcess.runToEnd("--data-dir", data.toString(), "--admin", "127.0.0.1:0");
+        var refused = runToEnd("--data-dir", data.toString(), "--admin", "127.0.0.1:0");
 
         // Then
         assertEquals(1, refused.code());
@@ -377,17 +378,17 @@ class ServeIT {
 
     @Test
     void refusesAnAddressThatIsTakenAndAConfigurationThatMakesNoSense() throws IOException, InterruptedException {
-        try (var daemon = ServeProcess.start(directory.resolve("data"))) {
+        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"))) {
             // When
-            var taken = ServeProcess.runToEnd(
+            var taken = runToEnd(
                     "--data-dir",
                     directory.resolve("other").toString(),
                     "--kafka",
                     "127.0.0.1:0",
                     "--admin",
-                    daemon.ready().admin());
-            var nonsense = ServeProcess.runToEnd("--id", "x");
-            var voters = ServeProcess.runToEnd(
+                    daemon.admin(1));
+            var nonsense = runToEnd("--id", "x");
+            var voters = runToEnd(
                     "--data-dir",
                     directory.resolve("third").toString(),
                     "--admin",
@@ -398,16 +399,16 @@ class ServeIT {
                     "3",
                     "--initial-voters",
                     "1@127.0.0.1:7001,2@127.0.0.1:7002");
-            var unusable = ServeProcess.runToEnd("--data-dir", "/proc/none", "--admin", "127.0.0.1:0");
+            var unusable = runToEnd("--data-dir", "/proc/none", "--admin", "127.0.0.1:0");
             var fourth = directory.resolve("fourth");
             Files.writeString(
                     Files.createDirectories(fourth.resolve("tls")).resolve("identity.json"), "no certificate");
             DirectoryFormat.mark(fourth);
-            var damaged = ServeProcess.runToEnd("--data-dir", fourth.toString(), "--admin", "127.0.0.1:0");
+            var damaged = runToEnd("--data-dir", fourth.toString(), "--admin", "127.0.0.1:0");
 
             // Then
             assertEquals(4, taken.code());
-            assertTrue(taken.log().contains("can't listen on " + daemon.ready().admin()), taken.log());
+            assertTrue(taken.log().contains("can't listen on " + daemon.admin(1)), taken.log());
             assertEquals(2, nonsense.code());
             assertTrue(nonsense.log().contains("node.id: \"x\" is not an integer (--id)"), nonsense.log());
             assertEquals(2, voters.code());
@@ -422,17 +423,18 @@ class ServeIT {
     @Test
     void servesKafkaClientsFromTheMomentItReportsThatItIsReady() throws IOException, InterruptedException {
         // Given
-        var log = directory.resolve("log");
         int kafka = FreePorts.next();
         var admin = "127.0.0.1:" + FreePorts.next();
         var flags = List.of(
                 "--data-dir", directory.resolve("data").toString(), "--admin", admin, "--kafka", "127.0.0.1:" + kafka);
         var apiVersions = new byte[] {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, -1, -1};
-        var process = ServeProcess.launch(log, Map.of(), flags);
-        try (var client = new HttpAdminClient(List.of(Endpoint.parse(admin)))) {
+        try (var daemon = new ProcessCluster(directory, 1);
+                var client = new HttpAdminClient(List.of(Endpoint.parse(admin)))) {
+            daemon.launch(1, flags);
+
             // When
             while (!isReady(client)) {
-                assertTrue(process.isAlive(), () -> "it ended: " + log);
+                assertTrue(daemon.isAlive(1), () -> "it ended: " + daemon.log(1));
             }
             try (var socket = new Socket(InetAddress.getLoopbackAddress(), kafka)) {
                 socket.getOutputStream().write(apiVersions);
@@ -440,8 +442,16 @@ class ServeIT {
                 // Then
                 assertEquals(4, socket.getInputStream().readNBytes(4).length);
             }
-        } finally {
-            process.destroyForcibly().onExit().join();
+        }
+    }
+
+    private record Ended(int code, String log) {}
+
+    /** Starts a daemon that is expected to exit. */
+    private Ended runToEnd(String... flags) {
+        try (var daemon = new ProcessCluster(directory, 1)) {
+            daemon.launch(1, List.of(flags));
+            return new Ended(daemon.exit(1), daemon.logOfRun(1));
         }
     }
 
@@ -457,19 +467,19 @@ class ServeIT {
     @Test
     void reportsWhereItIsReached() throws IOException, InterruptedException {
         var environment = Map.of("TAKHIN_PROBES_LISTEN", "127.0.0.1:0");
-        try (var daemon = ServeProcess.start(directory.resolve("data"), environment);
-                var client = daemon.client();
+        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"), environment);
+                var client = daemon.client(1);
                 var http = HttpClient.newHttpClient()) {
             // When
             var info = client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), TIMEOUT);
 
             // Then
-            assertEquals(daemon.ready().admin(), info.nodes().getFirst().admin());
+            assertEquals(daemon.admin(1), info.nodes().getFirst().admin());
             assertEquals(daemon.ready().clusterId(), info.clusterId());
             assertEquals(daemon.ready().version(), info.version());
             assertTrue(info.ready());
-            var probes = Pattern.compile("\"address\":\"(127[0-9.:]+)\"").matcher(daemon.log());
-            assertTrue(probes.find(), daemon.log());
+            var probes = Pattern.compile("\"address\":\"(127[0-9.:]+)\"").matcher(daemon.log(1));
+            assertTrue(probes.find(), daemon.log(1));
             var ready = HttpRequest.newBuilder(URI.create("http://" + probes.group(1) + "/readyz"))
                     .build();
             assertEquals(

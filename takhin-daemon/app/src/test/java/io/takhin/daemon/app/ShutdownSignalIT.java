@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.junit.process.FreePorts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -40,12 +39,12 @@ class ShutdownSignalIT {
         var random = new Random(SEED);
         var flags = flags(replicated);
         for (int round = 0; round < ROUNDS; round++) {
-            // Given
-            var log = directory.resolve("log-" + round);
-            var process = ServeProcess.launch(log, Map.of(), flags);
-            int afterMs = random.nextInt(START_MS);
-            var when = "seed " + SEED + ", round " + round + ", after " + afterMs + " ms";
-            try {
+            try (var node = new ProcessCluster(directory, 1)) {
+                // Given
+                node.launch(1, flags);
+                var process = node.process(1);
+                int afterMs = random.nextInt(START_MS);
+                var when = "seed " + SEED + ", round " + round + ", after " + afterMs + " ms";
                 assertFalse(process.waitFor(afterMs, TimeUnit.MILLISECONDS), when);
 
                 // When
@@ -54,11 +53,10 @@ class ShutdownSignalIT {
                 process.destroy();
 
                 // Then
-                assertTrue(process.waitFor(30, TimeUnit.SECONDS), when + ": it does not end:\n" + text(log));
-                assertEquals(143, process.exitValue(), () -> when + "\n" + text(log));
-                assertFalse(text(log).contains("ERROR") || text(log).contains("error:"), () -> when + "\n" + text(log));
-            } finally {
-                process.destroyForcibly();
+                assertTrue(process.waitFor(30, TimeUnit.SECONDS), () -> when + ": it does not end:\n" + node.tail(1));
+                var log = node.logOfRun(1);
+                assertEquals(143, process.exitValue(), () -> when + "\n" + log);
+                assertFalse(log.contains("ERROR") || log.contains("error:"), () -> when + "\n" + log);
             }
         }
     }
@@ -72,13 +70,5 @@ class ShutdownSignalIT {
             flags.addAll(List.of("--id", "1", "--raft", raft, "--initial-voters", "1@" + raft));
         }
         return flags;
-    }
-
-    private static String text(Path log) {
-        try {
-            return Files.readString(log);
-        } catch (IOException e) {
-            return e.toString();
-        }
     }
 }

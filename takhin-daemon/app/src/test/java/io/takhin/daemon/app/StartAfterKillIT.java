@@ -7,6 +7,7 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDelete;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,7 @@ class StartAfterKillIT {
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void replaysWithoutTopicsThatAreDeletedLaterAndWithoutASecondCopyOfOthers() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 1)) {
+        try (var cluster = new ProcessCluster(directory, 1)) {
             // Given
             cluster.startVoters(1);
             fill(cluster);
@@ -73,7 +74,7 @@ class StartAfterKillIT {
 
     @Test
     void aNodeWhoseSnapshotIsOfANewerReleaseAnswersWithTheReasonAndTheFix() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 1)) {
+        try (var cluster = new ProcessCluster(directory, 1)) {
             // Given
             cluster.startVoters(1);
             cluster.terminate(1);
@@ -98,7 +99,7 @@ class StartAfterKillIT {
         }
     }
 
-    private static long start(ClusterProcesses cluster, Set<String> built) throws IOException {
+    private static long start(ProcessCluster cluster, Set<String> built) throws IOException {
         long from = System.nanoTime();
         cluster.start(1);
         cluster.await("ready", () -> {
@@ -108,7 +109,7 @@ class StartAfterKillIT {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - from);
     }
 
-    private static void fill(ClusterProcesses cluster) throws Exception {
+    private static void fill(ProcessCluster cluster) throws Exception {
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", cluster.kafka(1), "linger.ms", 50, "batch.size", 200_000),
                 new ByteArraySerializer(),
@@ -127,7 +128,7 @@ class StartAfterKillIT {
     }
 
     /** Deletes the directories of topics by the beginning of their names, so that it shows who builds them again. */
-    private static Set<String> deleteLogsOf(String prefix, ClusterProcesses cluster) throws IOException {
+    private static Set<String> deleteLogsOf(String prefix, ProcessCluster cluster) throws IOException {
         var logs = cluster.data(1).resolve("logs");
         var found = names(logs);
         found.removeIf(id -> names(logs.resolve(id)).stream().noneMatch(name -> name.startsWith(prefix)));
@@ -137,7 +138,7 @@ class StartAfterKillIT {
         return found;
     }
 
-    private static Set<String> strays(ClusterProcesses cluster) {
+    private static Set<String> strays(ProcessCluster cluster) {
         var trash = names(cluster.data(1).resolve("logs").resolve(".trash"));
         trash.removeIf(name -> !name.startsWith("stray-"));
         return trash;

@@ -2,6 +2,7 @@ package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ class SuiteOverLeaderKillsIT {
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void passesWhileLeadersAreKilled() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             cluster.set("TAKHIN_TOPICS_AUTO_CREATE", "true");
             cluster.set("TAKHIN_TOPICS_PARTITIONS", "4");
@@ -55,9 +56,7 @@ class SuiteOverLeaderKillsIT {
                     System.out.println("killed node " + leader);
                     suite.waitFor(SECONDS_DOWN, TimeUnit.SECONDS);
                     cluster.start(leader);
-                    cluster.await(
-                            "node " + leader + " ready",
-                            () -> cluster.health(leader).ready());
+                    cluster.awaitReady(leader);
                 }
             } finally {
                 suite.destroyForcibly();

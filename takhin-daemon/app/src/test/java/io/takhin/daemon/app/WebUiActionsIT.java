@@ -11,6 +11,7 @@ import io.takhin.common.admin.security.UserPut;
 import io.takhin.common.security.Acl;
 import io.takhin.daemon.browser.Chromium;
 import io.takhin.daemon.browser.Tab;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ class WebUiActionsIT {
     private static Path directory;
 
     @AutoClose
-    private static ServeProcess daemon;
+    private static ProcessCluster daemon;
 
     @AutoClose
     private static Admin admin;
@@ -73,10 +74,10 @@ class WebUiActionsIT {
     /** The last 100 records of orders are in one of its 60 partitions, before an aborted transaction. */
     @BeforeAll
     static void start() throws Exception {
-        daemon = ServeProcess.start(
+        daemon = ProcessCluster.startSingle(
                 directory.resolve("data"),
                 Map.of("TAKHIN_BACKUP_URL", "file://" + Files.createDirectory(directory.resolve("backup"))));
-        Map<String, Object> config = Map.of("bootstrap.servers", daemon.ready().kafka());
+        Map<String, Object> config = Map.of("bootstrap.servers", daemon.kafka(1));
         admin = Admin.create(config);
         var configs = Map.of("retention.ms", "-1", "max.message.bytes", "8000000");
         admin.createTopics(List.of(
@@ -128,7 +129,7 @@ class WebUiActionsIT {
         var tab = browser.open();
         tab.timeZone("Asia/Kolkata");
         tab.downloadTo(directory);
-        tab.open("http://" + daemon.ready().admin() + "/#/" + view);
+        tab.open("http://" + daemon.admin(1) + "/#/" + view);
         return tab;
     }
 
@@ -272,13 +273,13 @@ class WebUiActionsIT {
         while (audited() == audited && System.nanoTime() - endNs < 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
-        assertEquals(audited + 1, audited(), daemon.log());
+        assertEquals(audited + 1, audited(), daemon.log(1));
         tab.click("[data-test=close]");
         tab.await("!document.querySelector('dialog')");
     }
 
     private static long audited() throws IOException {
-        return daemon.log()
+        return daemon.log(1)
                 .lines()
                 .filter(line -> line.matches(".*(record\\.write|group\\.seek|topic\\.create|topic\\.alter).*"))
                 .count();
@@ -348,7 +349,7 @@ class WebUiActionsIT {
         admin.createTopics(List.of(new NewTopic("skewed", 2, (short) 1))).all().get(1, TimeUnit.MINUTES);
         int partition = 1 - BuiltInPartitioner.partitionForKey(new byte[] {'k'}, 2);
         long nowMs = System.currentTimeMillis();
-        var config = Map.<String, Object>of("bootstrap.servers", daemon.ready().kafka());
+        var config = Map.<String, Object>of("bootstrap.servers", daemon.kafka(1));
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
             var _ = producer.send(new ProducerRecord<>("skewed", partition, nowMs + 600_000, "k", "old"));
             var _ = producer.send(new ProducerRecord<>("skewed", partition, nowMs, "k", "new"));
@@ -382,7 +383,7 @@ class WebUiActionsIT {
     void followsABurstWithItsNewestRecordsAndNoGap() throws Exception {
         // Given
         admin.createTopics(List.of(new NewTopic("burst", 4, (short) 1))).all().get(1, TimeUnit.MINUTES);
-        var config = Map.<String, Object>of("bootstrap.servers", daemon.ready().kafka(), "transactional.id", "burst");
+        var config = Map.<String, Object>of("bootstrap.servers", daemon.kafka(1), "transactional.id", "burst");
         try (var tab = open("topics/burst");
                 var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
             tab.awaitText(STATE, "No records");
@@ -426,7 +427,7 @@ class WebUiActionsIT {
         // Given: a search that a quota stretches to more than a minute
         admin.createTopics(List.of(new NewTopic("slow", 1, (short) 1))).all().get(1, TimeUnit.MINUTES);
         try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", daemon.ready().kafka()), new StringSerializer(), new StringSerializer())) {
+                Map.of("bootstrap.servers", daemon.kafka(1)), new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < 20_000; i++) {
                 var _ = producer.send(new ProducerRecord<>("slow", "a".repeat(1000) + (i == 19_990 ? "x" : "")));
             }
@@ -458,7 +459,7 @@ class WebUiActionsIT {
     @Test
     void showsUsersAclsQuotasAndTheBackup() throws IOException {
         // Given
-        try (var client = daemon.client()) {
+        try (var client = daemon.client(1)) {
             client.call(
                     SecurityMethods.USER_PUT,
                     new UserPut.Request("alice", "correct horse", false, UserPut.Before.MISSING, false),

@@ -16,6 +16,7 @@ import io.takhin.common.json.RecordJson;
 import io.takhin.common.json.RecordShape;
 import io.takhin.daemon.browser.Chromium;
 import io.takhin.daemon.browser.Tab;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,7 @@ class WebUiIT {
     private static Path directory;
 
     @AutoClose
-    private static ClusterProcesses cluster;
+    private static ProcessCluster cluster;
 
     @AutoClose
     @SuppressWarnings("unused") // JUnit closes it.
@@ -85,7 +86,7 @@ class WebUiIT {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = new ClusterProcesses(directory, 3);
+        cluster = new ProcessCluster(directory, 3);
         cluster.startVoters(1, 2, 3);
         samples = new WebUiSamples(cluster.kafka(1));
         browser = Chromium.start(directory.resolve("chromium"));

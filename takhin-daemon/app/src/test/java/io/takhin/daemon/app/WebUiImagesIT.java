@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.browser.Chromium;
 import io.takhin.daemon.browser.Tab;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.Clone;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,7 @@ class WebUiImagesIT {
 
     @Test
     void writesThePictures() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3);
+        try (var cluster = new ProcessCluster(directory, 3);
                 var browser = Chromium.start(directory.resolve("chromium"))) {
             cluster.startVoters(1, 2, 3);
             var address = Map.<String, Object>of("bootstrap.servers", cluster.kafka(1));
@@ -129,7 +130,7 @@ class WebUiImagesIT {
             member.subscribe(List.of("orders"));
             members.add(member);
         }
-        long deadline = System.nanoTime() + ClusterProcesses.AWAIT_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + ProcessCluster.AWAIT_TIMEOUT.toNanos();
         while (members.stream().anyMatch(member -> member.assignment().size() != 1)
                 && System.nanoTime() - deadline < 0) {
             members.forEach(member -> member.poll(Duration.ofMillis(100)));

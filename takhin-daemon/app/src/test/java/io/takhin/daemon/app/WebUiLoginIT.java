@@ -13,6 +13,7 @@ import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
 import io.takhin.daemon.browser.Chromium;
 import io.takhin.daemon.browser.Tab;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,14 +68,14 @@ class WebUiLoginIT {
     private static Path directory;
 
     @AutoClose
-    private static ServeProcess daemon;
+    private static ProcessCluster daemon;
 
     @AutoClose
     private static Chromium browser;
 
     @BeforeAll
     static void start() throws Exception {
-        daemon = ServeProcess.start(
+        daemon = ProcessCluster.startSingle(
                 directory.resolve("data"),
                 Map.of("TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext", "TAKHIN_KAFKA_SASL_MECHANISMS", "PLAIN"));
         try (var operator = new HttpAdminClient(
@@ -106,7 +107,7 @@ class WebUiLoginIT {
     private static void create(List<String> topics) throws Exception {
         var config = Map.<String, Object>of(
                 "bootstrap.servers",
-                daemon.ready().kafka(),
+                daemon.kafka(1),
                 // Admin would repeat a request that takes longer, and fail as the topics exist.
                 "request.timeout.ms",
                 (int) TIMEOUT.toMillis(),
@@ -130,7 +131,7 @@ class WebUiLoginIT {
 
     private static Tab open(String view) {
         var tab = browser.open();
-        tab.open("http://" + daemon.ready().admin() + "/" + view);
+        tab.open("http://" + daemon.admin(1) + "/" + view);
         return tab;
     }
 

@@ -14,6 +14,7 @@ import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.security.Authorization;
 import io.takhin.daemon.browser.Chromium;
 import io.takhin.daemon.browser.Tab;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.junit.process.FreePorts;
 import io.takhin.testing.Clone;
 import java.io.IOException;
@@ -149,12 +150,12 @@ class WebUiProxyIT {
     @Test
     void promptsOnceForThePasswordOfTheProxyAndChangesNothing() throws Exception {
         // Given
-        try (var daemon = ServeProcess.start(directory.resolve("data"), Map.of("TAKHIN_UI_READ_ONLY", "true"));
+        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"), Map.of("TAKHIN_UI_READ_ONLY", "true"));
                 var browser = Chromium.start(directory.resolve("chromium"));
                 var tab = browser.open()) {
             secure();
             int port = FreePorts.next();
-            var nginx = nginx(port, withPassword(daemon.ready().admin()));
+            var nginx = nginx(port, withPassword(daemon.admin(1)));
             try {
                 var prompts = tab.answerPrompts("proxy", "secret");
 
@@ -186,12 +187,12 @@ class WebUiProxyIT {
     @Test
     void worksBehindTheIngressWithASessionCookieAndSaysWhenThatHasExpired() throws Exception {
         // Given
-        try (var daemon = ServeProcess.start(directory.resolve("data"), certificate());
+        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"), certificate());
                 var browser = Chromium.start(directory.resolve("chromium"));
                 var tab = browser.open()) {
             secure();
             int port = FreePorts.next();
-            var nginx = nginx(port, ingressWithCookie(daemon.ready().admin()));
+            var nginx = nginx(port, ingressWithCookie(daemon.admin(1)));
             try {
                 // When
                 tab.open("http://127.0.0.1:" + port + "/login#/topics/t");

@@ -1,5 +1,6 @@
 package io.takhin.daemon.app;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,7 +106,7 @@ final class WebUiSamples implements AutoCloseable {
     /** Joins the consumer group and commits {@link #READ} records of partition 0. */
     private void read() {
         member.subscribe(List.of(TOPIC));
-        long deadline = System.nanoTime() + ClusterProcesses.AWAIT_TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + ProcessCluster.AWAIT_TIMEOUT.toNanos();
         while (member.assignment().isEmpty() && System.nanoTime() - deadline < 0) {
             member.poll(Duration.ofMillis(100));
         }

@@ -14,6 +14,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.app.recovery.DirectoryReset;
 import io.takhin.daemon.cluster.node.NodeFiles;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ class WipedVoterIT {
 
     @Test
     void keepsWhatWasAcknowledgedWhenAWipedVoterMeetsOneThatMissedIt() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given: records that only nodes 2 and 3 have, before node 3 loses its disk and node 2 stops
             cluster.startVoters(1, 2, 3);
             var topic = new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false);
@@ -70,7 +71,7 @@ class WipedVoterIT {
             cluster.start(2);
             cluster.await("a leader of the two", () -> cluster.health(1).ready());
             cluster.call(2, AdminMethods.NODE_ADD, new NodeAdd.Request("3", cluster.raft(3), false, false, false));
-            cluster.await("node 3 ready", () -> cluster.health(3).ready());
+            cluster.awaitReady(3);
 
             // Then
             assertFalse(led, "nodes 1 and 3 must not decide anything");
@@ -85,7 +86,7 @@ class WipedVoterIT {
 
     @Test
     void aServingNodeExitsWithARefusalWhenItsEarlierClusterCallsIt() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 2)) {
+        try (var cluster = new ProcessCluster(directory, 2)) {
             // Given
             cluster.startVoters(1, 2);
             cluster.kill(1);
@@ -104,7 +105,7 @@ class WipedVoterIT {
 
     @Test
     void aClusterFormsAsAdvisedAfterItsInitialVotersWereCorrected() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             cluster.startAgain(1, 1, 3);
             cluster.await("node 1 waits", () -> reasons(cluster, 1).contains("no answer yet from 3"));
@@ -124,7 +125,7 @@ class WipedVoterIT {
 
     @Test
     void aLeaderWhoseRaftFilesAreDeletedExitsAndIsRepairedAtItsStart() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             cluster.startVoters(1, 2, 3);
             cluster.call(1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false));
@@ -149,14 +150,14 @@ class WipedVoterIT {
             assertNotEquals(0, cluster.exit(leader));
             assertTrue(cluster.log(leader).contains("was deleted while the node was writing it"), cluster.log(leader));
             cluster.start(leader);
-            cluster.await("the node is ready", () -> cluster.health(leader).ready());
+            cluster.awaitReady(leader);
             assertEquals(acknowledged, read(cluster, acknowledged.size()));
         }
     }
 
     @Test
     void repairsOneBadCopyOfAFileAndIsReplacedAsAdvisedAfterLosingBoth() throws Exception {
-        try (var cluster = new ClusterProcesses(directory, 3)) {
+        try (var cluster = new ProcessCluster(directory, 3)) {
             // Given
             cluster.startVoters(1, 2, 3);
             cluster.call(1, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false));
@@ -208,7 +209,7 @@ class WipedVoterIT {
     }
 
     /** Only a comparison of replicas can find this: a verified batch that was changed later on a follower's disk. */
-    private static void assertFindsAnAlteredByte(ClusterProcesses cluster) throws IOException {
+    private static void assertFindsAnAlteredByte(ProcessCluster cluster) throws IOException {
         var leader = cluster.call(2, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(TOPIC))
                 .partitions()
                 .getFirst()
@@ -237,11 +238,11 @@ class WipedVoterIT {
                 verified::toString);
     }
 
-    private static String reasons(ClusterProcesses cluster, int id) {
+    private static String reasons(ProcessCluster cluster, int id) {
         return cluster.health(id).reasons().toString();
     }
 
-    private static List<String> produce(ClusterProcesses cluster, int from) {
+    private static List<String> produce(ProcessCluster cluster, int from) {
         var values = IntStream.range(from, from + 100).mapToObj(n -> "v" + n).toList();
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.kafka(2) + "," + cluster.kafka(3), "acks", "all"),
@@ -251,7 +252,7 @@ class WipedVoterIT {
                     .map(value -> producer.send(new ProducerRecord<>(TOPIC, 0, "k", value)))
                     .toList();
             for (var one : sent) {
-                one.get(ClusterProcesses.AWAIT_TIMEOUT.toSeconds(), java.util.concurrent.TimeUnit.SECONDS);
+                one.get(ProcessCluster.AWAIT_TIMEOUT.toSeconds(), java.util.concurrent.TimeUnit.SECONDS);
             }
         } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
             throw new AssertionError("not acknowledged", e);
@@ -262,7 +263,7 @@ class WipedVoterIT {
         return values;
     }
 
-    private static List<String> read(ClusterProcesses cluster, int wanted) {
+    private static List<String> read(ProcessCluster cluster, int wanted) {
         var values = new ArrayList<String>();
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of("bootstrap.servers", cluster.kafka(3), "auto.offset.reset", "earliest"),

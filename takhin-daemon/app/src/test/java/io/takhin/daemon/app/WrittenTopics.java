@@ -2,6 +2,7 @@ package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,7 +61,7 @@ final class WrittenTopics implements AutoCloseable {
     }
 
     private final Type type;
-    private final ClusterProcesses cluster;
+    private final ProcessCluster cluster;
     private final String bootstrap;
     private final Map<TopicPartition, List<Entry>> written = new LinkedHashMap<>();
     private final Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
@@ -72,7 +73,7 @@ final class WrittenTopics implements AutoCloseable {
 
     private int step;
 
-    WrittenTopics(Type type, int count, ClusterProcesses cluster) throws Exception {
+    WrittenTopics(Type type, int count, ProcessCluster cluster) throws Exception {
         this.type = type;
         this.cluster = cluster;
         bootstrap = String.join(",", cluster.kafka(1), cluster.kafka(2), cluster.kafka(3));
@@ -244,7 +245,7 @@ final class WrittenTopics implements AutoCloseable {
         var header = new RequestHeader(request.apiKey(), request.version(), "test", 1);
         var bytes = request.serializeWithHeader(header);
         try (var socket = new Socket(Utils.getHost(cluster.kafka(node)), Utils.getPort(cluster.kafka(node)))) {
-            socket.setSoTimeout((int) ClusterProcesses.AWAIT_TIMEOUT.toMillis());
+            socket.setSoTimeout((int) ProcessCluster.AWAIT_TIMEOUT.toMillis());
             socket.getOutputStream()
                     .write(ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
                             .putInt(bytes.remaining())

@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.takhin.testing.Tally;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,12 +30,12 @@ class CrashIT {
     @Test
     @Timeout(value = 170 + 60L * 10, unit = TimeUnit.SECONDS)
     void keepsEachAcknowledgedRecordOnceAndInOrder() throws Exception {
-        try (var nodes = new NodeProcesses(directory)) {
+        try (var nodes = new ProducerWorkload(directory)) {
             // Given
-            for (int id : NodeProcesses.IDS) {
+            for (int id : ProducerWorkload.IDS) {
                 nodes.start(id, "");
             }
-            for (int id : NodeProcesses.IDS) {
+            for (int id : ProducerWorkload.IDS) {
                 nodes.awaitLine(id, "ready");
             }
             System.out.println("seed " + SEED);
@@ -48,7 +50,7 @@ class CrashIT {
             RaftFixture.await(
                     "who wrote once is forgotten on all nodes",
                     Duration.ofSeconds(90),
-                    () -> NodeProcesses.IDS.stream()
+                    () -> ProducerWorkload.IDS.stream()
                             .noneMatch(id -> nodes.states().know(NodeProcess.passer(id, 1))));
             nodes.end();
 
@@ -57,13 +59,13 @@ class CrashIT {
         }
     }
 
-    private static void inject(NodeProcesses nodes, int id, int kind, Random random) throws Exception {
+    private static void inject(ProducerWorkload nodes, int id, int kind, Random random) throws Exception {
         if (kind == 2) {
-            nodes.signal(id, "STOP");
+            assertTrue(nodes.cluster().signal(id, "STOP"));
             elapse(1000 + random.nextInt(4000));
-            nodes.signal(id, "CONT");
+            assertTrue(nodes.cluster().signal(id, "CONT"));
         } else {
-            nodes.kill(id);
+            nodes.cluster().kill(id);
             elapse(random.nextInt(3000));
             nodes.start(id, "");
             nodes.awaitLine(id, "ready");

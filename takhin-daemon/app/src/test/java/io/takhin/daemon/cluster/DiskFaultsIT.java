@@ -46,15 +46,15 @@ class DiskFaultsIT {
         System.out.println("seed " + SEED);
         var random = new Random(SEED);
         try (var disks = new DiskImages(directory.resolve("images"));
-                var nodes = new NodeProcesses(directory)) {
+                var nodes = new ProducerWorkload(directory)) {
             // Given
             startAll(nodes, disks);
 
             // When
             for (int fault = 0; fault < FAULTS; fault++) {
-                var ids = new ArrayList<>(NodeProcesses.IDS);
+                var ids = new ArrayList<>(ProducerWorkload.IDS);
                 Collections.shuffle(ids, random);
-                var affected = ids.subList(0, 1 + fault % NodeProcesses.IDS.size());
+                var affected = ids.subList(0, 1 + fault % ProducerWorkload.IDS.size());
                 elapse(Duration.ofMillis(random.nextInt(1500)));
                 // Six faults have both kinds on one, two and all nodes.
                 if (fault % 2 == 1) {
@@ -74,20 +74,20 @@ class DiskFaultsIT {
     @Test
     void entriesOnADiskThatHangsDoNotCountForAMajority() throws Exception {
         try (var disks = new DiskImages(directory.resolve("images"));
-                var nodes = new NodeProcesses(directory)) {
+                var nodes = new ProducerWorkload(directory)) {
             // Given: node 1 needs node 2 for a majority, whose disk hangs
             startAll(nodes, disks);
-            nodes.kill(3);
+            nodes.cluster().kill(3);
             elapse(Duration.ofSeconds(3));
-            disks.freeze(nodes.data(2));
+            disks.freeze(nodes.cluster().data(2));
             elapse(HANG);
 
             // When: node 2 loses what was not synced, and node 1 is away until the others have continued
-            nodes.killSoon(2);
-            disks.thaw(nodes.data(2));
-            nodes.kill(2);
-            nodes.kill(1);
-            disks.losePower(nodes.data(2));
+            nodes.cluster().process(2).destroyForcibly();
+            disks.thaw(nodes.cluster().data(2));
+            nodes.cluster().kill(2);
+            nodes.cluster().kill(1);
+            disks.losePower(nodes.cluster().data(2));
             nodes.start(2, "");
             nodes.start(3, "");
             nodes.awaitLine(2, "ready");
@@ -100,41 +100,42 @@ class DiskFaultsIT {
         }
     }
 
-    private static void startAll(NodeProcesses nodes, DiskImages disks) throws IOException {
-        for (int id : NodeProcesses.IDS) {
-            assumeTrue(disks.mount(nodes.data(id), DISK_MIB), "disks of its own need a user who may mount some");
+    private static void startAll(ProducerWorkload nodes, DiskImages disks) throws IOException {
+        for (int id : ProducerWorkload.IDS) {
+            assumeTrue(
+                    disks.mount(nodes.cluster().data(id), DISK_MIB), "disks of its own need a user who may mount some");
         }
         nodes.rememberProducers();
-        for (int id : NodeProcesses.IDS) {
+        for (int id : ProducerWorkload.IDS) {
             nodes.start(id, "");
         }
-        for (int id : NodeProcesses.IDS) {
+        for (int id : ProducerWorkload.IDS) {
             nodes.awaitLine(id, "ready");
         }
     }
 
     /** Fills disks for a time, and starts the nodes that ended. */
-    private static void fill(NodeProcesses nodes, List<Integer> ids, Duration time) throws Exception {
+    private static void fill(ProducerWorkload nodes, List<Integer> ids, Duration time) throws Exception {
         for (int id : ids) {
-            SmallDisks.fill(nodes.data(id), 0);
+            SmallDisks.fill(nodes.cluster().data(id), 0);
         }
         elapse(time);
         for (int id : ids) {
-            SmallDisks.empty(nodes.data(id));
+            SmallDisks.empty(nodes.cluster().data(id));
         }
         // A write that has failed already crashes its node soon.
         elapse(Duration.ofMillis(500));
         for (int id : ids) {
-            if (!nodes.isRunning(id)) {
+            if (!nodes.cluster().isAlive(id)) {
                 nodes.start(id, "");
             }
         }
     }
 
-    private static void losePower(NodeProcesses nodes, DiskImages disks, List<Integer> ids) throws Exception {
+    private static void losePower(ProducerWorkload nodes, DiskImages disks, List<Integer> ids) throws Exception {
         for (int id : ids) {
-            nodes.kill(id);
-            disks.losePower(nodes.data(id));
+            nodes.cluster().kill(id);
+            disks.losePower(nodes.cluster().data(id));
         }
         for (int id : ids) {
             nodes.start(id, "");

@@ -82,16 +82,16 @@ class FaultPointIT {
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void losesNothingWhereverAProcessEnds() throws Exception {
-        try (var nodes = new NodeProcesses(directory)) {
+        try (var nodes = new ProducerWorkload(directory)) {
             // Given
             nodes.churn();
-            for (int id : NodeProcesses.IDS) {
+            for (int id : ProducerWorkload.IDS) {
                 nodes.start(id, "");
             }
-            for (int id : NodeProcesses.IDS) {
+            for (int id : ProducerWorkload.IDS) {
                 nodes.awaitLine(id, "ready");
             }
-            nodes.kill(VICTIM);
+            nodes.cluster().kill(VICTIM);
 
             // When
             for (var point : points()) {
@@ -114,31 +114,33 @@ class FaultPointIT {
      * a snapshot: each time it briefly drops the group's configuration (SnapshotInstallationHandler), and an election
      * that starts at that moment finds none. The process then ends and is restarted by its supervisor.
      */
-    private static void reach(NodeProcesses nodes, String point) throws Exception {
+    private static void reach(ProducerWorkload nodes, String point) throws Exception {
         int ended = -1;
         for (int i = 0; i < STARTS && ended != FaultPoint.EXIT; i++) {
             nodes.start(VICTIM, point);
             ended = nodes.awaitEnd(VICTIM, point);
             assertTrue(
                     ended == FaultPoint.EXIT || nodes.said(VICTIM, "FATAL group data-"),
-                    () -> point + "\n" + nodes.tail(VICTIM));
+                    () -> point + "\n" + nodes.cluster().tail(VICTIM));
         }
         assertEquals(FaultPoint.EXIT, ended, point);
     }
 
     /** Waits until no other node's Raft logs have the entries that the victim lacks. */
-    private static void awaitPurge(NodeProcesses nodes) {
-        var others = NodeProcesses.IDS.stream().filter(id -> id != VICTIM).toList();
+    private static void awaitPurge(ProducerWorkload nodes) {
+        var others = ProducerWorkload.IDS.stream().filter(id -> id != VICTIM).toList();
         for (int group = 0; group < NodeProcess.DATA_GROUPS; group++) {
             int number = group;
             long missed = others.stream()
-                    .mapToLong(id -> RaftLogFiles.newestFileStart(nodes.data(id), number))
+                    .mapToLong(
+                            id -> RaftLogFiles.newestFileStart(nodes.cluster().data(id), number))
                     .max()
                     .orElseThrow();
             RaftFixture.await(
                     "the Raft logs of group " + group + " are purged behind entry " + missed,
                     Duration.ofMinutes(2),
-                    () -> others.stream().allMatch(id -> RaftLogFiles.start(nodes.data(id), number) > missed));
+                    () -> others.stream()
+                            .allMatch(id -> RaftLogFiles.start(nodes.cluster().data(id), number) > missed));
         }
     }
 }

@@ -8,9 +8,10 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.member.ClusterVerify;
-import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.SmallDisks;
 import io.takhin.testing.Tally;
 import java.io.IOException;
@@ -88,7 +89,7 @@ class ClusterFaultsIT {
                 var last = producer("last", cluster, REQUEST_TIMEOUT_MS);
                 producers.add(last);
                 for (var each : producers) {
-                    ServeCluster.await(
+                    cluster.await(
                             "all producers have started",
                             () -> !each.acknowledged().isEmpty());
                 }
@@ -110,7 +111,7 @@ class ClusterFaultsIT {
                     done.set(i, done.get(i) + " gaps=" + othersMs + "ms," + lastMs + "ms");
                 }
                 producers.forEach(NumberedProducer::close);
-                ServeCluster.await(
+                cluster.await(
                         "the reader has it all",
                         () -> records.readAll() || !reader.problems().isEmpty());
             }
@@ -156,7 +157,7 @@ class ClusterFaultsIT {
                 "2",
                 "TAKHIN_TRANSACTIONS_PARTITIONS",
                 "2");
-        try (var cluster = ServeCluster.start(directory, 3, settings);
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, settings);
                 var clients = new MixedClients(cluster, REQUEST_TIMEOUT_MS, stalls)) {
             // Given
             clients.awaitProgress("at the start");
@@ -183,12 +184,12 @@ class ClusterFaultsIT {
 
             // Then
             System.out.println("seed " + SEED + ", " + changes + "; " + clients.check());
-            try (var admin = cluster.admin(1)) {
-                ServeCluster.await(
+            try (var admin = cluster.client(1)) {
+                cluster.await(
                         () -> "a healthy cluster: " + health(admin),
                         () -> health(admin).problems().isEmpty());
-                var verified = admin.call(
-                        AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request(), ServeCluster.AWAIT_TIMEOUT);
+                var verified =
+                        admin.call(AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request(), Polling.FAST.timeout());
                 assertTrue(verified.identical(), verified::toString);
                 assertTrue(verified.groups().size() > 2, "the data group was not split");
             }
@@ -199,7 +200,7 @@ class ClusterFaultsIT {
         }
     }
 
-    private static NumberedProducer producer(String name, ServeCluster cluster, int requestTimeoutMs) {
+    private static NumberedProducer producer(String name, ProcessCluster cluster, int requestTimeoutMs) {
         return new NumberedProducer(
                 name,
                 TOPIC,
@@ -210,7 +211,7 @@ class ClusterFaultsIT {
     }
 
     private static Health health(HttpAdminClient admin) {
-        return admin.call(AdminMethods.HEALTH, new Health.Request(), ServeCluster.AWAIT_TIMEOUT);
+        return admin.call(AdminMethods.HEALTH, new Health.Request(), Polling.FAST.timeout());
     }
 
     /** One fault. All clients must continue after it, and while a single link is cut. */
@@ -218,12 +219,12 @@ class ClusterFaultsIT {
 
         private static final long STACKS_AFTER_S = 8;
 
-        private final ServeCluster cluster;
+        private final ProcessCluster cluster;
         private final MixedClients clients;
         private final Stalls stalls;
         private long repairedNanos;
 
-        ObservedFault(ServeCluster cluster, MixedClients clients, Stalls stalls) {
+        ObservedFault(ProcessCluster cluster, MixedClients clients, Stalls stalls) {
             this.cluster = cluster;
             this.clients = clients;
             this.stalls = stalls;
@@ -244,7 +245,7 @@ class ClusterFaultsIT {
         }
 
         private void dumpThreads() {
-            stalls.event("the nodes write their stacks to the files out-*");
+            stalls.event("the nodes write their stacks to the files node-*.out");
             try {
                 cluster.dumpThreads();
             } catch (IOException | InterruptedException e) {
@@ -262,11 +263,11 @@ class ClusterFaultsIT {
             awaitProgress("while nodes " + one + " and " + other + " are disconnected");
             for (int id : List.of(one, other)) {
                 long since = System.nanoTime();
-                ServeCluster.await("node " + id + " has the offsets of all partitions", () -> describes(id));
+                cluster.await("node " + id + " has the offsets of all partitions", () -> describes(id));
                 stalls.waited("commands", "topic describe at node " + id, since);
             }
-            try (var admin = cluster.admin(one)) {
-                ServeCluster.await(
+            try (var admin = cluster.client(one)) {
+                cluster.await(
                         () -> "the health names the link: " + health(admin),
                         () -> health(admin).problems().stream()
                                 .anyMatch(reason -> reason.code().equals("link-down")
@@ -277,7 +278,7 @@ class ClusterFaultsIT {
 
         /** This needs the metadata leader, and the leaders of the partitions that have no replica on the node. */
         private boolean describes(int id) {
-            try (var admin = cluster.admin(id)) {
+            try (var admin = cluster.client(id)) {
                 return admin
                         .call(
                                 AdminMethods.TOPIC_DESCRIBE,
@@ -309,11 +310,12 @@ class ClusterFaultsIT {
                                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Faults.Kind.class)));
     }
 
-    private ServeCluster start(SmallDisks disks, boolean withDisks) throws IOException {
+    private ProcessCluster start(SmallDisks disks, boolean withDisks) throws IOException {
         for (int id = 1; id <= NODES && withDisks; id++) {
-            assumeTrue(disks.mount(ServeCluster.data(directory, id), DISK_MIB), "FULL_DISK needs a user who may mount");
+            assumeTrue(
+                    disks.mount(ProcessCluster.data(directory, id), DISK_MIB), "FULL_DISK needs a user who may mount");
         }
-        return ServeCluster.start(directory, NODES);
+        return ProcessCluster.startWithLinks(directory, NODES);
     }
 
     /**
@@ -343,20 +345,15 @@ class ClusterFaultsIT {
                 .orElseThrow();
     }
 
-    private static void create(ServeCluster cluster, String topic, int partitions) {
-        try (var admin = cluster.admin(1)) {
-            admin.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, partitions, NODES, Map.of(), false, false),
-                    Duration.ofSeconds(30));
-        }
+    private static void create(ProcessCluster cluster, String topic, int partitions) {
+        cluster.createTopic(topic, partitions, NODES, Map.of());
     }
 
     /** Waits until every producer continues after a fault. */
     private static void progress(List<NumberedProducer> producers, List<String> done) {
         for (var producer : producers) {
             int before = producer.acknowledged().size();
-            ServeCluster.await(
+            Polling.FAST.await(
                     "an acknowledgement after " + what(done),
                     () -> producer.acknowledged().size() > before);
         }

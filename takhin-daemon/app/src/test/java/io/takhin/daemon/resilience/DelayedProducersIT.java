@@ -15,6 +15,8 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.Records;
 import java.nio.ByteBuffer;
@@ -54,8 +56,8 @@ class DelayedProducersIT {
     @Test
     void aNewProducerWaitsForMemoryAndLosesNothing() throws Exception {
         var node = JavaCommand.ofNode(ServeMain.class, "-Xmx128m", "-XX:+ExitOnOutOfMemoryError");
-        try (var cluster = ServeCluster.start(directory, 1, node);
-                var admin = cluster.admin(1);
+        try (var cluster = ProcessCluster.startWithLinks(directory, 1, node);
+                var admin = cluster.client(1);
                 var kafka = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
                 var existing = producer(cluster);
                 var delayed = producer(cluster)) {
@@ -69,7 +71,7 @@ class DelayedProducersIT {
             // When
             var refusal = flood(admin);
             var sent = Stream.generate(() -> delayed.send(RECORD)).limit(50).toList();
-            ServeCluster.await(
+            cluster.await(
                     "the new producer retries",
                     () -> delayed.metrics().values().stream()
                             .anyMatch(metric -> metric.metricName().name().equals("record-retry-total")
@@ -78,8 +80,7 @@ class DelayedProducersIT {
             // Then
             assertEquals(ErrorCode.OVERLOADED, refusal.code());
             assertTrue(refusal.retryable());
-            ServeCluster.await(
-                    "the health reports the delay", () -> reasons(admin).contains("producers-delayed"));
+            cluster.await("the health reports the delay", () -> reasons(admin).contains("producers-delayed"));
             long offset = existing.send(RECORD).get().offset();
             assertEquals(1 + PRODUCERS_PER_FRAME, offset);
             assertTrue(sent.stream().noneMatch(Future::isDone));
@@ -95,7 +96,7 @@ class DelayedProducersIT {
                 assertEquals(++offset, record.get().offset());
             }
             assertEquals(offset + 1, existing.send(RECORD).get().offset());
-            ServeCluster.await(
+            cluster.await(
                     () -> "the health is green: " + reasons(admin),
                     () -> reasons(admin).isEmpty());
         }
@@ -103,16 +104,16 @@ class DelayedProducersIT {
 
     @Test
     void aLeaderWithALargeHeapDelaysNewProducersForAFollowerWithASmallOne() throws Exception {
-        try (var cluster = ServeCluster.start(
+        try (var cluster = ProcessCluster.startWithLinks(
                         directory,
                         2,
                         id -> JavaCommand.ofNode(
                                 ServeMain.class, id == 1 ? "-Xmx2g" : "-Xmx128m", "-XX:+ExitOnOutOfMemoryError"));
-                var admin = cluster.admin(1)) {
+                var admin = cluster.client(1)) {
             // Given
             admin.call(
                     AdminMethods.TOPIC_CREATE, new TopicCreate.Request("flood", 1, 2, Map.of(), false, false), TIMEOUT);
-            ServeCluster.await("both nodes are healthy", () -> reasons(admin).isEmpty());
+            cluster.await("both nodes are healthy", () -> reasons(admin).isEmpty());
             admin.call(AdminMethods.NODE_DRAIN, new NodeDrain.Request("2", true, false, null), TIMEOUT);
 
             // When
@@ -120,13 +121,12 @@ class DelayedProducersIT {
 
             // Then
             assertEquals(ProducerMemory.DELAYED, refusal.message());
-            ServeCluster.await(
-                    "the health reports the delay", () -> reasons(admin).contains("producers-delayed"));
+            cluster.await("the health reports the delay", () -> reasons(admin).contains("producers-delayed"));
         }
     }
 
     /** Each record is a batch, so that several are in flight. */
-    private static KafkaProducer<byte[], byte[]> producer(ServeCluster cluster) {
+    private static KafkaProducer<byte[], byte[]> producer(ProcessCluster cluster) {
         return new KafkaProducer<>(
                 Map.<String, Object>of(
                         "bootstrap.servers", cluster.bootstrap(), "batch.size", 1, "delivery.timeout.ms", 600_000),
@@ -144,7 +144,7 @@ class DelayedProducersIT {
     private AdminError flood(HttpAdminClient admin) throws InterruptedException {
         var refusal = addProducers(admin, "flood", 1000).orElseThrow();
         for (int elections = 0; elections < 5 && refusal.code() != ErrorCode.OVERLOADED; elections++) {
-            ServeCluster.await("a leader", () -> !reasons(admin).contains("not-ready"));
+            Polling.FAST.await("a leader", () -> !reasons(admin).contains("not-ready"));
             refusal = addProducers(admin, "flood", 1000).orElseThrow();
         }
         return refusal;

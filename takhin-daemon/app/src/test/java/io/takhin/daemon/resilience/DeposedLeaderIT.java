@@ -12,6 +12,7 @@ import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,14 +40,9 @@ class DeposedLeaderIT {
 
     @Test
     void servesNoStaleReadWhenItIsCutOffOrPaused() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 3)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3)) {
             // Given
-            try (var admin = cluster.admin(1)) {
-                admin.call(
-                        AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(TOPIC, 1, 3, Map.of(CONFIG, "1000000000"), false, false),
-                        Duration.ofSeconds(30));
-            }
+            cluster.createTopic(TOPIC, 1, 3, Map.of(CONFIG, "1000000000"));
 
             // When: cut off
             int first = leader(cluster, 1);
@@ -103,7 +99,7 @@ class DeposedLeaderIT {
     }
 
     /** Sends the requests to a node concurrently. */
-    private static CompletableFuture<Told> ask(ServeCluster cluster, int node) {
+    private static CompletableFuture<Told> ask(ProcessCluster cluster, int node) {
         var config = CompletableFuture.supplyAsync(() -> config(cluster, node), REQUESTS);
         var topics = CompletableFuture.supplyAsync(() -> topics(cluster, node), REQUESTS);
         var led = CompletableFuture.supplyAsync(() -> led(cluster, node), REQUESTS);
@@ -112,17 +108,17 @@ class DeposedLeaderIT {
     }
 
     /** Waits until a node answers all requests; none of the answers may be stale. */
-    private static void awaitNewest(ServeCluster cluster, int node, Told newest) {
-        ServeCluster.await("all answers of node " + node, () -> {
+    private static void awaitNewest(ProcessCluster cluster, int node, Told newest) {
+        cluster.await("all answers of node " + node, () -> {
             var told = ask(cluster, node).join();
             told.assertNotStale(newest);
             return told.equals(newest);
         });
     }
 
-    private static int leader(ServeCluster cluster, int asked) {
+    private static int leader(ProcessCluster cluster, int asked) {
         var found = new int[1];
-        ServeCluster.await("a leader of the metadata", () -> {
+        cluster.await("a leader of the metadata", () -> {
             var leader = leaderAsTold(cluster, asked);
             leader.ifPresent(id -> found[0] = id);
             return leader.isPresent();
@@ -130,8 +126,8 @@ class DeposedLeaderIT {
         return found[0];
     }
 
-    private static OptionalInt leaderAsTold(ServeCluster cluster, int asked) {
-        try (var admin = cluster.admin(asked)) {
+    private static OptionalInt leaderAsTold(ProcessCluster cluster, int asked) {
+        try (var admin = cluster.client(asked)) {
             var leader = admin.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), BRIEFLY)
                     .leader();
             return leader == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(leader));
@@ -141,10 +137,10 @@ class DeposedLeaderIT {
     }
 
     /** Changes the topic through a node that is not the given one, once the others have a leader. */
-    private static void changeElsewhere(ServeCluster cluster, int without, String value) {
+    private static void changeElsewhere(ProcessCluster cluster, int without, String value) {
         int other = without == 1 ? 2 : 1;
-        ServeCluster.await("a change without node " + without, () -> {
-            try (var admin = cluster.admin(other)) {
+        cluster.await("a change without node " + without, () -> {
+            try (var admin = cluster.client(other)) {
                 admin.call(
                         AdminMethods.TOPIC_ALTER,
                         new TopicAlter.Request(TOPIC, Map.of(CONFIG, value), List.of(), false),
@@ -156,8 +152,8 @@ class DeposedLeaderIT {
         });
     }
 
-    private static void createElsewhere(ServeCluster cluster, int without, String topic) {
-        try (var admin = cluster.admin(without == 1 ? 2 : 1)) {
+    private static void createElsewhere(ProcessCluster cluster, int without, String topic) {
+        try (var admin = cluster.client(without == 1 ? 2 : 1)) {
             admin.call(
                     AdminMethods.TOPIC_CREATE,
                     new TopicCreate.Request(topic, 1, 3, Map.of(), true, false),
@@ -165,7 +161,7 @@ class DeposedLeaderIT {
         }
     }
 
-    private static Optional<String> config(ServeCluster cluster, int node) {
+    private static Optional<String> config(ProcessCluster cluster, int node) {
         return ask(
                 cluster,
                 node,
@@ -179,7 +175,7 @@ class DeposedLeaderIT {
                                 .findFirst());
     }
 
-    private static Optional<List<String>> topics(ServeCluster cluster, int node) {
+    private static Optional<List<String>> topics(ProcessCluster cluster, int node) {
         return ask(
                 cluster,
                 node,
@@ -189,7 +185,7 @@ class DeposedLeaderIT {
                                 .toList()));
     }
 
-    private static Optional<Integer> led(ServeCluster cluster, int node) {
+    private static Optional<Integer> led(ProcessCluster cluster, int node) {
         return ask(cluster, node, admin -> {
             try (var watch = admin.watch(new WatchRequest(List.of(), true), BRIEFLY)) {
                 var state = watch.next(Duration.ofSeconds(10)).cluster();
@@ -198,8 +194,9 @@ class DeposedLeaderIT {
         });
     }
 
-    private static <T> Optional<T> ask(ServeCluster cluster, int node, Function<HttpAdminClient, Optional<T>> request) {
-        try (var admin = cluster.admin(node)) {
+    private static <T> Optional<T> ask(
+            ProcessCluster cluster, int node, Function<HttpAdminClient, Optional<T>> request) {
+        try (var admin = cluster.client(node)) {
             return request.apply(admin);
         } catch (TakhinException e) {
             return Optional.empty();

@@ -10,6 +10,7 @@ import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.kafka.net.RawClient;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.memory.MemoryShare;
@@ -97,14 +98,9 @@ class EndlessStateIT {
     @Test
     @Timeout(300)
     void refusesStateThatDoesNotFitTheHeap() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 1, NODE)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 1, NODE)) {
             // Given
-            try (var admin = cluster.admin(1)) {
-                admin.call(
-                        AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false),
-                        Duration.ofSeconds(30));
-            }
+            cluster.createTopic(TOPIC, PARTITIONS, 1, Map.of());
             useAll(cluster, 1);
 
             // When
@@ -136,14 +132,9 @@ class EndlessStateIT {
     @Test
     @Timeout(120)
     void servesOthersWhileClientsDoNotReadLargeResponses() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 1, NODE)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 1, NODE)) {
             // Given 7 MB of offsets
-            try (var admin = cluster.admin(1)) {
-                admin.call(
-                        AdminMethods.TOPIC_CREATE,
-                        new TopicCreate.Request(TOPIC, PARTITIONS, 1, Map.of(), false, false),
-                        Duration.ofSeconds(30));
-            }
+            cluster.createTopic(TOPIC, PARTITIONS, 1, Map.of());
             commit(cluster, "kept", 1);
             var groups = new ArrayList<OffsetFetchRequestGroup>();
             try (var client = new RawClient(cluster.ports(1).kafka())) {
@@ -203,8 +194,8 @@ class EndlessStateIT {
         program.addAll(JavaCommand.ofNode(
                 ServeMain.class, "-Xmx384m", "-Xmn64m", "-XX:MarkSweepDeadRatio=0", "-XX:+ExitOnOutOfMemoryError"));
         var held = new ConcurrentLinkedQueue<Socket>();
-        try (var cluster = ServeCluster.start(directory, 1, program);
-                var admin = cluster.admin(1)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 1, program);
+                var admin = cluster.client(1)) {
             // Given
             admin.call(
                     AdminMethods.TOPIC_CREATE,
@@ -246,7 +237,7 @@ class EndlessStateIT {
             for (int n = 0; n < 80; n++) {
                 holdRequest(cluster, n, held);
             }
-            ServeCluster.await(
+            cluster.await(
                     () -> "requests fill their pool: " + pools(admin),
                     () -> pools(admin).stream()
                             .anyMatch(pool -> pool.name().equals(MemoryShare.KAFKA_REQUESTS.poolName())
@@ -266,7 +257,7 @@ class EndlessStateIT {
     }
 
     /** Sends all but the end of a request, in the background and from an address of its own. */
-    private static void holdRequest(ServeCluster cluster, int number, Queue<Socket> held) throws IOException {
+    private static void holdRequest(ProcessCluster cluster, int number, Queue<Socket> held) throws IOException {
         var address = InetAddress.getByAddress(new byte[] {127, 0, 1, (byte) (number + 1)});
         var socket =
                 new Socket(InetAddress.getLoopbackAddress(), cluster.ports(1).kafka(), address, 0);
@@ -292,7 +283,7 @@ class EndlessStateIT {
     }
 
     /** Adds producers until one is delayed. An idle one is still remembered then, and continues. */
-    private static Errors attackWhileAProducerIsIdle(ServeCluster cluster) throws Exception {
+    private static Errors attackWhileAProducerIsIdle(ProcessCluster cluster) throws Exception {
         var settings = Map.<String, Object>of("bootstrap.servers", cluster.bootstrap());
         try (var idle = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             var record = new ProducerRecord<byte[], byte[]>(TOPIC, 1, null, new byte[10]);
@@ -304,7 +295,7 @@ class EndlessStateIT {
     }
 
     /** Commits the offsets of a group, and produces in a transaction and without. */
-    private static void useAll(ServeCluster cluster, long offset) throws Exception {
+    private static void useAll(ProcessCluster cluster, long offset) throws Exception {
         commit(cluster, "kept", offset);
         var settings = Map.<String, Object>of(
                 "bootstrap.servers", cluster.bootstrap(), "transactional.id", "kept", "max.block.ms", 30_000);
@@ -316,27 +307,25 @@ class EndlessStateIT {
         }
     }
 
-    private static void commit(ServeCluster cluster, String group, long offset) throws Exception {
+    private static void commit(ProcessCluster cluster, String group, long offset) throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             var offsets = Map.of(new TopicPartition(TOPIC, 0), new OffsetAndMetadata(offset, "x".repeat(100)));
             admin.alterConsumerGroupOffsets(group, offsets).all().get();
         }
     }
 
-    private static long warnings(ServeCluster cluster) {
-        try (var admin = cluster.admin(1)) {
-            return admin.call(AdminMethods.HEALTH, new Health.Request(), Duration.ofSeconds(10)).problems().stream()
-                    .filter(reason -> reason.code().equals("state-large"))
-                    .count();
-        }
+    private static long warnings(ProcessCluster cluster) {
+        return cluster.call(1, AdminMethods.HEALTH, new Health.Request(), Duration.ofSeconds(10)).problems().stream()
+                .filter(reason -> reason.code().equals("state-large"))
+                .count();
     }
 
     /** Sends requests until one is refused; returns its error. */
-    private static Errors attack(ServeCluster cluster, IntFunction<AbstractRequest> requests) throws IOException {
+    private static Errors attack(ProcessCluster cluster, IntFunction<AbstractRequest> requests) throws IOException {
         return attack(cluster, requests, REQUESTS_MAX);
     }
 
-    private static Errors attack(ServeCluster cluster, IntFunction<AbstractRequest> requests, int count)
+    private static Errors attack(ProcessCluster cluster, IntFunction<AbstractRequest> requests, int count)
             throws IOException {
         int inFlight = 20;
         var socket =

@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.Tally;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,11 +40,11 @@ class ExactlyOnceIT {
     @Test
     @Timeout(value = 24, unit = TimeUnit.HOURS)
     void losesNothingAndRepeatsNothingWhileLeadersAreKilled() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 3)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3)) {
             // Given
             var done = new ArrayList<String>();
             for (var topic : List.of(IN, "classic", "consumer")) {
-                create(cluster, topic);
+                cluster.createTopic(topic, PARTITIONS, 3, Map.of());
             }
             try (var classic = new FollowingReader("classic", PARTITIONS, cluster.bootstrap(), true);
                     var consumer = new FollowingReader("consumer", PARTITIONS, cluster.bootstrap(), true)) {
@@ -63,7 +62,7 @@ class ExactlyOnceIT {
                 feeder.close();
                 var sent = new HashSet<>(feeder.sent());
                 var lost = List.copyOf(feeder.failures());
-                ServeCluster.await(
+                cluster.await(
                         "all is transformed after " + what(done),
                         () -> count(classic) >= sent.size() && count(consumer) >= sent.size());
                 first.close();
@@ -107,16 +106,7 @@ class ExactlyOnceIT {
     private static void progress(List<Transformer> all, List<String> done) {
         for (var one : all) {
             int before = one.commits();
-            ServeCluster.await("a transaction after " + what(done), () -> one.commits() > before);
-        }
-    }
-
-    private static void create(ServeCluster cluster, String topic) {
-        try (var admin = cluster.admin(1)) {
-            admin.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, PARTITIONS, 3, Map.of(), false, false),
-                    Duration.ofSeconds(30));
+            Polling.FAST.await("a transaction after " + what(done), () -> one.commits() > before);
         }
     }
 

@@ -7,6 +7,8 @@ import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.FileFault;
+import io.takhin.daemon.harness.NodeSetup;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.SmallDisks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,18 +34,18 @@ final class Faults {
 
     private static final Logger LOG = LoggerFactory.getLogger(Faults.class);
 
-    private final ServeCluster cluster;
+    private final ProcessCluster cluster;
     private final String topic;
     private final Random random;
     private final Set<Kind> all;
     private final List<Kind> kinds = new ArrayList<>();
 
     /** Faults of all kinds that need no disks of their own. */
-    Faults(ServeCluster cluster, String topic, long seed) {
+    Faults(ProcessCluster cluster, String topic, long seed) {
         this(cluster, topic, seed, EnumSet.complementOf(EnumSet.of(Kind.FULL_DISK)));
     }
 
-    Faults(ServeCluster cluster, String topic, long seed, Set<Kind> kinds) {
+    Faults(ProcessCluster cluster, String topic, long seed, Set<Kind> kinds) {
         this.all = kinds;
         this.cluster = cluster;
         this.topic = topic;
@@ -137,7 +139,7 @@ final class Faults {
             case TERMINATE_ANY -> terminated(any);
             case TRANSFER -> transfer(ids.get((ids.indexOf(leader) + 1) % ids.size()));
             case FULL_DISK -> {
-                SmallDisks.fill(cluster.data(leader), ServeCluster.FREE_RESERVE_BYTES / 2);
+                SmallDisks.fill(cluster.data(leader), NodeSetup.FREE_RESERVE_BYTES / 2);
                 elapse(longer);
                 SmallDisks.empty(cluster.data(leader));
             }
@@ -209,9 +211,7 @@ final class Faults {
     }
 
     private void acknowledge(int id) {
-        try (var admin = cluster.admin(id)) {
-            admin.call(AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null), Duration.ofSeconds(30));
-        }
+        cluster.call(id, AdminMethods.HEALTH_ACKNOWLEDGE, new HealthAcknowledge.Request(null), Duration.ofSeconds(30));
     }
 
     private void terminated(int id) throws IOException, InterruptedException {
@@ -220,7 +220,7 @@ final class Faults {
     }
 
     private void transfer(int to) {
-        try (var admin = cluster.admin(to)) {
+        try (var admin = cluster.client(to)) {
             admin.call(
                     AdminMethods.LEADER_TRANSFER,
                     new LeaderTransfer.Request(String.valueOf(to), false),
@@ -239,7 +239,7 @@ final class Faults {
 
     /** The leader of the first partition, or another node if nobody says. */
     private int leader(int otherwise) {
-        try (var admin = cluster.admin(otherwise)) {
+        try (var admin = cluster.client(otherwise)) {
             var leader = admin.call(
                             AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), Duration.ofSeconds(3))
                     .partitions()
@@ -252,7 +252,7 @@ final class Faults {
     }
 
     private int metadataLeader(int otherwise) {
-        try (var admin = cluster.admin(otherwise)) {
+        try (var admin = cluster.client(otherwise)) {
             return member(
                     admin.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), Duration.ofSeconds(3))
                             .leader(),

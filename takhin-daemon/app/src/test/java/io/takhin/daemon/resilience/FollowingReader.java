@@ -1,5 +1,6 @@
 package io.takhin.daemon.resilience;
 
+import io.takhin.daemon.harness.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -94,6 +95,6 @@ final class FollowingReader implements AutoCloseable {
     @Override
     public void close() {
         stopping = true;
-        ServeCluster.await(thread.getName() + " ends", () -> !thread.isAlive());
+        Polling.FAST.await(thread.getName() + " ends", () -> !thread.isAlive());
     }
 }

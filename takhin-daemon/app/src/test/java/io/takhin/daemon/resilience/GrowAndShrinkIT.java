@@ -9,6 +9,7 @@ import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.Tally;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ class GrowAndShrinkIT {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void keepsEachAcknowledgedRecordAndReportsTheReplicasThatExist() throws Exception {
         System.out.println("seed " + SEED + ", logs in " + directory);
-        try (var cluster = ServeCluster.start(directory, 1)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 1)) {
             // Given
             var operator = new RetryingOperator(cluster, System.out::println, betweenFaults);
             operator.call(
@@ -71,7 +72,7 @@ class GrowAndShrinkIT {
                         change(operator, () -> operator.remove(id));
                     }
                 }
-                ServeCluster.await(
+                cluster.await(
                         "the reader has it all",
                         () -> records.readAll() || !reader.problems().isEmpty());
             }
@@ -127,12 +128,12 @@ class GrowAndShrinkIT {
                         .isEmpty());
     }
 
-    private static void restartEach(ServeCluster cluster, NumberedProducer producer, boolean planned)
+    private static void restartEach(ProcessCluster cluster, NumberedProducer producer, boolean planned)
             throws IOException, InterruptedException {
         for (int id : cluster.ids()) {
             if (planned) {
                 cluster.terminate(id);
-                assertFalse(cluster.log(id).contains("\"level\":\"ERROR\""), () -> cluster.tail(id));
+                assertFalse(cluster.logOfRun(id).contains("\"level\":\"ERROR\""), () -> cluster.tail(id));
             } else {
                 cluster.kill(id);
             }

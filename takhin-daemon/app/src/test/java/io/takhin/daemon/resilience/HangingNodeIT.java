@@ -11,6 +11,8 @@ import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.stream.WatchRequest;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.kafka.net.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,8 +36,8 @@ class HangingNodeIT {
 
     @Test
     void isReportedAtOnceWhateverTheElectionTimeout() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 3, Map.of("TAKHIN_RAFT_ELECTION_TIMEOUT", "10s"));
-                var client = cluster.admin(1)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, Map.of("TAKHIN_RAFT_ELECTION_TIMEOUT", "10s"));
+                var client = cluster.client(1)) {
             // Given
             awaitHealthy(client);
 
@@ -55,8 +57,8 @@ class HangingNodeIT {
 
     @Test
     void isNeitherInSyncNorALeaderInTheFirstUpdateOfAWatch() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 3, Map.of("TAKHIN_RAFT_ELECTION_TIMEOUT", "10s"));
-                var client = cluster.admin(1)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, Map.of("TAKHIN_RAFT_ELECTION_TIMEOUT", "10s"));
+                var client = cluster.client(1)) {
             // Given
             client.call(AdminMethods.TOPIC_CREATE, new TopicCreate.Request("t", 1, 3, Map.of(), false, false), TIMEOUT);
             client.call(AdminMethods.LEADER_TRANSFER, new LeaderTransfer.Request("2", false), TIMEOUT);
@@ -76,8 +78,8 @@ class HangingNodeIT {
 
     @Test
     void isReportedByOtherNodesIfItHasNoFileDescriptorLeft() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 3, Map.of());
-                var client = cluster.admin(1)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, Map.of());
+                var client = cluster.client(1)) {
             // Given
             awaitHealthy(client);
 
@@ -86,18 +88,18 @@ class HangingNodeIT {
             assertEquals(0, limit.inheritIO().start().waitFor());
 
             // Then
-            ServeCluster.await(
+            cluster.await(
                     "the health names the cause",
                     () -> health(client).problems().stream()
                             .anyMatch(reason -> reason.message().startsWith("node 2: 20 of 20 file descriptors")));
-            ServeCluster.await("an unhealthy cluster", () -> !health(client).healthy());
+            cluster.await("an unhealthy cluster", () -> !health(client).healthy());
         }
     }
 
     @Test
     void givesUpItsLeadershipAndItsClientsWhileItsDiskHangs() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 3, Map.of("TAKHIN_RAFT_DATA_GROUPS", "3"));
-                var client = cluster.admin(1)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, Map.of("TAKHIN_RAFT_DATA_GROUPS", "3"));
+                var client = cluster.client(1)) {
             // Given
             client.call(AdminMethods.TOPIC_CREATE, new TopicCreate.Request("t", 3, 3, Map.of(), false, false), TIMEOUT);
             BooleanSupplier leads = () ->
@@ -106,11 +108,11 @@ class HangingNodeIT {
                             .partitions()
                             .stream()
                             .anyMatch(partition -> "2".equals(partition.leader()));
-            ServeCluster.await("node 2 leads a partition", leads);
+            cluster.await("node 2 leads a partition", leads);
             assertTrue(answers(cluster.ports(2).kafka()));
 
             // When: opening a named pipe blocks until it has a reader
-            var file = ServeCluster.data(directory, 2).resolve("logs/.probe");
+            var file = ProcessCluster.data(directory, 2).resolve("logs/.probe");
             assertEquals(
                     0,
                     new ProcessBuilder("mkfifo", file.toString())
@@ -119,11 +121,11 @@ class HangingNodeIT {
                             .waitFor());
 
             // Then
-            ServeCluster.await(
+            cluster.await(
                     "the health names the disk",
                     () -> health(client).reasons().stream()
                             .anyMatch(reason -> reason.code().equals("storage-stalled")));
-            ServeCluster.await("another node leads", () -> !leads.getAsBoolean());
+            cluster.await("another node leads", () -> !leads.getAsBoolean());
             assertFalse(answers(cluster.ports(2).kafka()));
             assertEquals(0, health(client).tolerance());
 
@@ -131,8 +133,7 @@ class HangingNodeIT {
             Files.readAllBytes(file);
 
             // Then
-            ServeCluster.await(
-                    "clients are served", () -> answers(cluster.ports(2).kafka()));
+            cluster.await("clients are served", () -> answers(cluster.ports(2).kafka()));
             awaitHealthy(client);
         }
     }
@@ -142,7 +143,7 @@ class HangingNodeIT {
     }
 
     private static void awaitHealthy(HttpAdminClient client) {
-        ServeCluster.await(
+        Polling.FAST.await(
                 "the cluster is healthy", () -> health(client).problems().isEmpty());
     }
 

@@ -9,6 +9,7 @@ import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.kafka.net.RawClient;
 import io.takhin.junit.process.FreePorts;
 import java.io.IOException;
@@ -131,14 +132,14 @@ class HostileConnectionsIT {
         var program = new ArrayList<>(List.of("env", "TAKHIN_PROBES_LISTEN=127.0.0.1:" + probes));
         program.addAll(List.of("bash", "-c", "ulimit -n " + FILES_MAX + " && exec \"$@\"", "serve"));
         program.addAll(JavaCommand.ofNode(ServeMain.class, "-Xmx384m"));
-        try (var cluster = ServeCluster.start(directory, 1, program);
-                var admin = cluster.admin(1)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 1, program);
+                var admin = cluster.client(1)) {
             // Given
             admin.call(AdminMethods.TOPIC_CREATE, new TopicCreate.Request(TOPIC, 1, 1, Map.of(), false, false), BOUND);
             createGroup(cluster.bootstrap());
             var ports = cluster.ports(1);
             var producer = new NumberedProducer("p", TOPIC, 1, cluster.bootstrap());
-            ServeCluster.await("records", () -> !producer.acknowledged().isEmpty());
+            cluster.await("records", () -> !producer.acknowledged().isEmpty());
             producer.takeLongestGapMs();
             long heapBytes = LiveHeap.bytes(cluster.pid(1));
 
@@ -173,8 +174,7 @@ class HostileConnectionsIT {
 
             // Then
             long gapMs = producer.takeLongestGapMs();
-            ServeCluster.await(
-                    "the heap is as before", () -> LiveHeap.bytes(cluster.pid(1)) < heapBytes + MORE_HEAP_BYTES);
+            cluster.await("the heap is as before", () -> LiveHeap.bytes(cluster.pid(1)) < heapBytes + MORE_HEAP_BYTES);
             producer.close();
             assertEquals(List.of(), List.copyOf(producer.failures()));
             assertTrue(cluster.isAlive(1), () -> cluster.tail(1));

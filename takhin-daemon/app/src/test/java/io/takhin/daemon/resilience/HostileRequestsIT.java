@@ -18,6 +18,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ class HostileRequestsIT {
     void theClusterServesThroughout() throws Exception {
         var program = new ArrayList<>(List.of("bash", "-c", "ulimit -n " + FILES_MAX + " && exec \"$@\"", "serve"));
         program.addAll(JavaCommand.ofNode(ServeMain.class, "-Xmx384m"));
-        try (var cluster = ServeCluster.start(directory, 3, program)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, program)) {
             // Given
             create(cluster, TOPIC, 1, Map.of());
             create(cluster, COMPACTED, 1, Map.of("cleanup.policy", "compact"));
@@ -84,10 +85,10 @@ class HostileRequestsIT {
                 servesMorePartitionsThanANodeHasFilesFor(cluster);
 
                 int before = producer.acknowledged().size();
-                ServeCluster.await("more records", () -> producer.acknowledged().size() > before + 100);
+                cluster.await("more records", () -> producer.acknowledged().size() > before + 100);
                 producer.close();
                 var records = new RecordCheck(List.of(producer), reader.values());
-                ServeCluster.await("the reader has it all", records::readAll);
+                cluster.await("the reader has it all", records::readAll);
                 assertEquals(List.of(), List.copyOf(producer.failures()));
                 assertEquals(List.of(), records.problems());
             }
@@ -95,7 +96,7 @@ class HostileRequestsIT {
         }
     }
 
-    private static void refusesConfigsThatExhaustMemory(ServeCluster cluster) throws Exception {
+    private static void refusesConfigsThatExhaustMemory(ProcessCluster cluster) throws Exception {
         try (var kafka = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             var broken = new NewTopic("broken", 1, (short) 3).configs(BROKEN);
             var failure = assertThrows(
@@ -112,7 +113,7 @@ class HostileRequestsIT {
         }
     }
 
-    private static void refusesRecordsThatFillTheHeap(ServeCluster cluster) throws Exception {
+    private static void refusesRecordsThatFillTheHeap(ProcessCluster cluster) throws Exception {
         var key = new byte[] {1};
         Map<String, Object> config = Map.of(
                 "bootstrap.servers",
@@ -131,7 +132,7 @@ class HostileRequestsIT {
             assertInstanceOf(RecordTooLargeException.class, failure.getCause());
         }
         var answer = new Answer();
-        try (var admin = cluster.admin(1);
+        try (var admin = cluster.client(1);
                 var stream = admin.produce(new ProduceOpen(COMPACTED, true, null), answer, TIMEOUT)) {
             var batch = MemoryRecords.withRecords(
                     Compression.zstd().build(), new SimpleRecord(key, new byte[DECOMPRESSED_BYTES]));
@@ -144,7 +145,7 @@ class HostileRequestsIT {
     }
 
     /** A node closes logs before it runs out of files. */
-    private static void servesMorePartitionsThanANodeHasFilesFor(ServeCluster cluster) throws Exception {
+    private static void servesMorePartitionsThanANodeHasFilesFor(ProcessCluster cluster) throws Exception {
         Map<String, Object> config = Map.of("bootstrap.servers", cluster.bootstrap());
         try (var kafka = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (int n = 0; n < FILES_MAX / PARTITIONS_EACH; n++) {
@@ -159,7 +160,7 @@ class HostileRequestsIT {
             }
         }
         for (int id : cluster.ids()) {
-            assertFalse(cluster.log(id).contains("Too many open files"), () -> cluster.tail(id));
+            assertFalse(cluster.logOfRun(id).contains("Too many open files"), () -> cluster.tail(id));
         }
     }
 
@@ -183,14 +184,12 @@ class HostileRequestsIT {
         }
     }
 
-    private static void create(ServeCluster cluster, String topic, int partitions, Map<String, String> configs) {
+    private static void create(ProcessCluster cluster, String topic, int partitions, Map<String, String> configs) {
         call(cluster, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(topic, partitions, 3, configs, false, false));
     }
 
     private static <Q extends Record, R extends Record> void call(
-            ServeCluster cluster, AdminMethod<Q, R> method, Q request) {
-        try (var admin = cluster.admin(1)) {
-            admin.call(method, request, TIMEOUT);
-        }
+            ProcessCluster cluster, AdminMethod<Q, R> method, Q request) {
+        cluster.call(1, method, request, TIMEOUT);
     }
 }

@@ -25,6 +25,8 @@ import io.takhin.common.security.Authorization;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
 import io.takhin.daemon.app.certificate.ClusterKey;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.junit.process.LocalNodes;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +76,7 @@ class HostileUsersIT {
                 "TAKHIN_KAFKA_PROTOCOL=sasl-ssl",
                 "TAKHIN_KAFKA_SASL_MECHANISMS=SCRAM-SHA-256,PLAIN"));
         program.addAll(JavaCommand.ofNode(ServeMain.class, "-Xmx768m", "-XX:-UseSerialGC", "-XX:+UseG1GC"));
-        try (var cluster = ServeCluster.start(directory, 3, program);
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, program);
                 var operator = new HttpAdminClient(List.of(
                         new Endpoint(cluster.data(1).resolve("admin.sock").toString(), 0)))) {
             // Given
@@ -83,7 +85,7 @@ class HostileUsersIT {
                     .ca());
             var file = Files.writeString(directory.resolve("ca.pem"), ca);
             var producer = new NumberedProducer("p", TOPIC, 3, cluster.bootstrap(), Attackers.login("shop", ca));
-            ServeCluster.await("records", () -> producer.acknowledged().size() > 1000);
+            cluster.await("records", () -> producer.acknowledged().size() > 1000);
             producer.takeLongestGapMs();
 
             // When
@@ -129,11 +131,11 @@ class HostileUsersIT {
     /** The longest wait for an acknowledgement since the last call, including one that has not ended yet. */
     private static long longestWaitMs(NumberedProducer producer) {
         int before = producer.acknowledged().size();
-        ServeCluster.await("two records", () -> producer.acknowledged().size() > before + 1);
+        Polling.FAST.await("two records", () -> producer.acknowledged().size() > before + 1);
         return producer.takeLongestGapMs();
     }
 
-    private static String ports(ServeCluster cluster, ToIntFunction<LocalNodes.Ports> port) {
+    private static String ports(ProcessCluster cluster, ToIntFunction<LocalNodes.Ports> port) {
         return cluster.ids().stream()
                 .map(id -> String.valueOf(port.applyAsInt(cluster.ports(id))))
                 .collect(Collectors.joining(","));

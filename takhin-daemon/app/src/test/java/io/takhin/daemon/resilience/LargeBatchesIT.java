@@ -10,6 +10,7 @@ import io.takhin.common.admin.stream.ProduceMessage;
 import io.takhin.common.admin.stream.ProduceOpen;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.error.AdminError;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +51,7 @@ class LargeBatchesIT {
     void storesThoseOfKafkaClientsAndOfProduceStreams() throws Exception {
         var value = new byte[VALUE_BYTES];
         new Random(1).nextBytes(value);
-        try (var cluster = ServeCluster.start(directory, 3)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3)) {
             // Given
             createTopic(cluster);
 
@@ -75,18 +76,17 @@ class LargeBatchesIT {
     }
 
     /** Creates the topic for {@link #produce}. */
-    static void createTopic(ServeCluster cluster) {
+    static void createTopic(ProcessCluster cluster) {
         var configs = Map.of("max.message.bytes", Integer.toString(65 << 20));
-        try (var admin = cluster.admin(1)) {
-            admin.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(LARGE.topic(), 1, cluster.ids().size(), configs, false, false),
-                    TIMEOUT);
-        }
+        cluster.call(
+                1,
+                AdminMethods.TOPIC_CREATE,
+                new TopicCreate.Request(LARGE.topic(), 1, cluster.ids().size(), configs, false, false),
+                TIMEOUT);
     }
 
     /** Sends a value several times with Kafka's producer, and waits for the acknowledgements. */
-    static void produce(ServeCluster cluster, byte[] value, int count) throws Exception {
+    static void produce(ProcessCluster cluster, byte[] value, int count) throws Exception {
         var settings = Map.<String, Object>of(
                 "bootstrap.servers", cluster.bootstrap(), "max.request.size", 65 << 20, "buffer.memory", 65 << 20);
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
@@ -96,7 +96,7 @@ class LargeBatchesIT {
         }
     }
 
-    private static void stream(ServeCluster cluster, int node, byte[] value) throws Exception {
+    private static void stream(ProcessCluster cluster, int node, byte[] value) throws Exception {
         var result = new CompletableFuture<String>();
         var listener = new ProduceStream.Listener() {
             @Override
@@ -114,7 +114,7 @@ class LargeBatchesIT {
                 result.complete(error.message());
             }
         };
-        try (var admin = cluster.admin(node);
+        try (var admin = cluster.client(node);
                 var stream = admin.produce(new ProduceOpen(LARGE.topic(), true, null), listener, TIMEOUT)) {
             var record = new SimpleRecord(System.currentTimeMillis(), value);
             stream.send(

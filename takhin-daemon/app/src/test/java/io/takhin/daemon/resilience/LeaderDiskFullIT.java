@@ -7,6 +7,9 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.daemon.harness.NodeSetup;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.SmallDisks;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,9 +37,10 @@ class LeaderDiskFullIT {
     void continuesOnAnotherNodeAndReportsTheDiskOnEachNode() throws Exception {
         try (var disks = new SmallDisks()) {
             for (int id = 1; id <= NODES; id++) {
-                assumeTrue(disks.mount(ServeCluster.data(directory, id), DISK_MIB), "needs a user who may mount disks");
+                assumeTrue(
+                        disks.mount(ProcessCluster.data(directory, id), DISK_MIB), "needs a user who may mount disks");
             }
-            try (var cluster = ServeCluster.start(directory, NODES)) {
+            try (var cluster = ProcessCluster.startWithLinks(directory, NODES)) {
                 // Given
                 int leader = createTopic(cluster);
                 try (var reader = new FollowingReader(TOPIC, 1, cluster.bootstrap())) {
@@ -44,11 +48,11 @@ class LeaderDiskFullIT {
                     awaitMore(producer);
 
                     // When
-                    SmallDisks.fill(cluster.data(leader), ServeCluster.FREE_RESERVE_BYTES / 2);
+                    SmallDisks.fill(cluster.data(leader), NodeSetup.FREE_RESERVE_BYTES / 2);
 
                     // Then
                     cluster.ids()
-                            .forEach(id -> ServeCluster.await(
+                            .forEach(id -> cluster.await(
                                     "node " + id + " reports the full disk", () -> reportsFullDisk(cluster, id)));
                     awaitMore(producer);
 
@@ -57,19 +61,19 @@ class LeaderDiskFullIT {
 
                     // Then
                     cluster.ids()
-                            .forEach(id -> ServeCluster.await(
+                            .forEach(id -> cluster.await(
                                     "node " + id + " reports free space", () -> !reportsFullDisk(cluster, id)));
                     producer.close();
                     var records = new RecordCheck(List.of(producer), reader.values());
-                    ServeCluster.await("all records are read", records::readAll);
+                    cluster.await("all records are read", records::readAll);
                     assertEquals(List.of(), records.problems());
                 }
             }
         }
     }
 
-    private static int createTopic(ServeCluster cluster) {
-        try (var admin = cluster.admin(1)) {
+    private static int createTopic(ProcessCluster cluster) {
+        try (var admin = cluster.client(1)) {
             admin.call(
                     AdminMethods.TOPIC_CREATE,
                     new TopicCreate.Request(TOPIC, 1, NODES, Map.of(), false, false),
@@ -82,14 +86,12 @@ class LeaderDiskFullIT {
 
     private static void awaitMore(NumberedProducer producer) {
         int before = producer.acknowledged().size();
-        ServeCluster.await(
+        Polling.FAST.await(
                 "records are acknowledged", () -> producer.acknowledged().size() >= before + RECORDS);
     }
 
-    private static boolean reportsFullDisk(ServeCluster cluster, int id) {
-        try (var admin = cluster.admin(id)) {
-            return admin.call(AdminMethods.HEALTH, new Health.Request(), TIMEOUT).reasons().stream()
-                    .anyMatch(reason -> reason.code().equals("storage-full"));
-        }
+    private static boolean reportsFullDisk(ProcessCluster cluster, int id) {
+        return cluster.call(id, AdminMethods.HEALTH, new Health.Request(), TIMEOUT).reasons().stream()
+                .anyMatch(reason -> reason.code().equals("storage-full"));
     }
 }

@@ -4,6 +4,7 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.error.TakhinException;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +24,12 @@ final class MetadataRegister implements AutoCloseable {
     private static final long FIRST = 1_000_000_000_000L;
 
     private final RegisterHistory history = new RegisterHistory();
-    private final ServeCluster cluster;
+    private final ProcessCluster cluster;
     private final String topic;
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopping;
 
-    MetadataRegister(ServeCluster cluster, String topic) {
+    MetadataRegister(ProcessCluster cluster, String topic) {
         this.cluster = cluster;
         this.topic = topic;
         write(1, FIRST, Duration.ofSeconds(30));
@@ -54,7 +55,7 @@ final class MetadataRegister implements AutoCloseable {
 
     private void write(int node, long value, Duration timeout) {
         long called = System.nanoTime();
-        try (var admin = cluster.admin(node)) {
+        try (var admin = cluster.client(node)) {
             admin.call(
                     AdminMethods.TOPIC_ALTER,
                     new TopicAlter.Request(topic, Map.of(CONFIG, String.valueOf(value)), List.of(), false),
@@ -69,7 +70,7 @@ final class MetadataRegister implements AutoCloseable {
     private void readAll(int node) {
         while (!stopping) {
             long called = System.nanoTime();
-            try (var admin = cluster.admin(node)) {
+            try (var admin = cluster.client(node)) {
                 var described = admin.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), TIMEOUT);
                 long answered = System.nanoTime();
                 described.configs().stream()
@@ -88,7 +89,7 @@ final class MetadataRegister implements AutoCloseable {
     public void close() {
         stopping = true;
         for (var thread : threads) {
-            ServeCluster.await(thread.getName() + " ends", () -> !thread.isAlive());
+            cluster.await(thread.getName() + " ends", () -> !thread.isAlive());
         }
     }
 }

@@ -2,9 +2,7 @@ package io.takhin.daemon.resilience;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.topic.TopicCreate;
-import java.time.Duration;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +33,7 @@ final class MixedClients implements AutoCloseable {
     /** The records of an hour fit into the heap of a test. */
     private static final long PAUSE_NANOS = 10_000_000;
 
-    private final ServeCluster cluster;
+    private final ProcessCluster cluster;
     private final NumberedProducer orders;
     private final NumberedProducer compacted;
     private final Transformer transformer;
@@ -43,7 +41,7 @@ final class MixedClients implements AutoCloseable {
     private final FollowingReader copiesReader;
 
     /** Creates the topics and starts the clients. */
-    MixedClients(ServeCluster cluster, int requestTimeoutMs, Stalls stalls) {
+    MixedClients(ProcessCluster cluster, int requestTimeoutMs, Stalls stalls) {
         this.cluster = cluster;
         create(ORDERS, Map.of());
         create(COPIES, Map.of());
@@ -79,12 +77,7 @@ final class MixedClients implements AutoCloseable {
     }
 
     private void create(String topic, Map<String, String> configs) {
-        try (var admin = cluster.admin(1)) {
-            admin.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, PARTITIONS, 3, configs, false, false),
-                    Duration.ofSeconds(30));
-        }
+        cluster.createTopic(topic, PARTITIONS, 3, configs);
     }
 
     /**
@@ -94,11 +87,11 @@ final class MixedClients implements AutoCloseable {
         var copied = copiesReader.values().stream().map(List::size).toList();
         for (var producer : List.of(orders, compacted)) {
             int sent = producer.sent().size();
-            ServeCluster.await(
+            cluster.await(
                     "acknowledgements " + when,
                     () -> producer.acknowledged().size() + producer.failures().size() > sent);
         }
-        ServeCluster.await(
+        cluster.await(
                 () -> "committed copies " + when + ", " + copiesReader.problems() + transformer.failures(),
                 () -> IntStream.range(0, PARTITIONS)
                         .allMatch(n -> copiesReader.values().get(n).size() > copied.get(n)));
@@ -109,10 +102,10 @@ final class MixedClients implements AutoCloseable {
         orders.close();
         compacted.close();
         var records = new RecordCheck(List.of(orders), ordersReader.values());
-        ServeCluster.await(
+        cluster.await(
                 "the reader has all records",
                 () -> records.readAll() || !ordersReader.problems().isEmpty());
-        ServeCluster.await(
+        cluster.await(
                 () -> "all records are copied, " + copiesReader.problems(),
                 () -> count(copiesReader) >= count(ordersReader));
         transformer.close();
@@ -133,7 +126,7 @@ final class MixedClients implements AutoCloseable {
         }
         try (var reader = new FollowingReader(COMPACTED, PARTITIONS, cluster.bootstrap(), true)) {
             var keys = new RecordCheck(List.of(compacted), reader.values());
-            ServeCluster.await(
+            cluster.await(
                     () -> "the compacted topic is complete: " + keys.compactedProblems(KEYS) + reader.problems(),
                     () -> keys.compactedProblems(KEYS).isEmpty());
             assertEquals(List.of(), List.copyOf(reader.problems()));

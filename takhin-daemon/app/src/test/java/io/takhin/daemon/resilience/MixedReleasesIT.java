@@ -10,6 +10,7 @@ import io.takhin.common.admin.topic.TopicAddPartitions;
 import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDelete;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +57,7 @@ class MixedReleasesIT {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void losesNothingWhileNodesOfTwoReleasesWorkTogether(List<Integer> order) throws Exception {
         var previous = PreviousRelease.serve();
-        try (var cluster = ServeCluster.start(directory, 3, previous)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, previous)) {
             // Given
             create(cluster, IN, PARTITIONS);
             create(cluster, OUT, PARTITIONS);
@@ -89,7 +90,7 @@ class MixedReleasesIT {
                 // Then
                 producer.close();
                 var records = new RecordCheck(List.of(producer), reader.values());
-                ServeCluster.await(
+                cluster.await(
                         () -> count(transformed) + " of " + count(reader) + " records are transformed after " + done
                                 + ", begun anew: " + transformer.failures(),
                         () -> (records.readAll() && count(transformed) >= count(reader))
@@ -107,11 +108,11 @@ class MixedReleasesIT {
         }
     }
 
-    private static FollowingReader follow(ServeCluster cluster, String topic, boolean committed) {
+    private static FollowingReader follow(ProcessCluster cluster, String topic, boolean committed) {
         return new FollowingReader(topic, PARTITIONS, cluster.bootstrap(), committed);
     }
 
-    private static void replace(ServeCluster cluster, int id, Runnable start) throws Exception {
+    private static void replace(ProcessCluster cluster, int id, Runnable start) throws Exception {
         assertEquals(143, cluster.terminate(id));
         start.run();
         cluster.awaitReady();
@@ -119,7 +120,7 @@ class MixedReleasesIT {
 
     /** Changes topics through every node, and sees that producer and transactions continue. */
     private static void work(
-            ServeCluster cluster, NumberedProducer producer, Transformer transformer, List<String> done)
+            ProcessCluster cluster, NumberedProducer producer, Transformer transformer, List<String> done)
             throws IOException, InterruptedException {
         for (int id : cluster.ids()) {
             var topic = "topic-" + done.size() + "-" + id;
@@ -141,10 +142,10 @@ class MixedReleasesIT {
         int acknowledged = producer.acknowledged().size();
         int commits = transformer.commits();
         try {
-            ServeCluster.await(
+            cluster.await(
                     "a record is acknowledged after " + done,
                     () -> producer.acknowledged().size() > acknowledged);
-            ServeCluster.await("a transaction is committed after " + done, () -> transformer.commits() > commits);
+            cluster.await("a transaction is committed after " + done, () -> transformer.commits() > commits);
         } catch (AssertionError e) {
             cluster.dumpThreads();
             throw e;
@@ -155,7 +156,7 @@ class MixedReleasesIT {
         return reader.values().stream().mapToInt(List::size).sum();
     }
 
-    private static void create(ServeCluster cluster, String topic, int partitions) {
+    private static void create(ProcessCluster cluster, String topic, int partitions) {
         call(
                 cluster,
                 1,
@@ -164,9 +165,7 @@ class MixedReleasesIT {
     }
 
     private static <Q extends Record, R extends Record> void call(
-            ServeCluster cluster, int id, AdminMethod<Q, R> method, Q request) {
-        try (var admin = cluster.admin(id)) {
-            admin.call(method, request, TIMEOUT);
-        }
+            ProcessCluster cluster, int id, AdminMethod<Q, R> method, Q request) {
+        cluster.call(id, method, request, TIMEOUT);
     }
 }

@@ -13,6 +13,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
 import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ class NextReleaseIT {
     void worksBesideNodesOfTheNextReleaseAndWaitsForItWhenTheLevelIsAboveItsOwn() throws Exception {
         var next = NextRelease.serve(directory.resolve("next"));
         var current = JavaCommand.of(ServeMain.class, "-Xmx384m");
-        try (var cluster = ServeCluster.start(directory, 3, id -> id == 1 ? current : next);
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, id -> id == 1 ? current : next);
                 var reader = reader(cluster)) {
             // Given
             var producers = new ArrayList<NumberedProducer>();
@@ -67,7 +68,7 @@ class NextReleaseIT {
             cluster.start(1);
 
             // Then
-            ServeCluster.await(
+            cluster.await(
                     "the node of this release says what it needs",
                     () -> reasons(cluster, 1)
                             .matches(".*entry \\d+ of Raft group .* requires a newer release: the cluster is at feature"
@@ -83,7 +84,7 @@ class NextReleaseIT {
             work(cluster, producers);
             producers.forEach(NumberedProducer::close);
             var records = new RecordCheck(producers, reader.values());
-            ServeCluster.await(
+            cluster.await(
                     "the reader has it all",
                     () -> records.readAll() || !reader.problems().isEmpty());
             assertEquals(List.of(), List.copyOf(reader.problems()));
@@ -93,8 +94,8 @@ class NextReleaseIT {
     }
 
     /** The reasons in a node's health, empty while it does not answer. */
-    private static String reasons(ServeCluster cluster, int id) {
-        try (var admin = cluster.admin(id)) {
+    private static String reasons(ProcessCluster cluster, int id) {
+        try (var admin = cluster.client(id)) {
             return admin.call(AdminMethods.HEALTH, new Health.Request(), TIMEOUT)
                     .reasons()
                     .toString();
@@ -103,26 +104,24 @@ class NextReleaseIT {
         }
     }
 
-    private static FollowingReader reader(ServeCluster cluster) {
-        try (var admin = cluster.admin(1)) {
+    private static FollowingReader reader(ProcessCluster cluster) {
+        try (var admin = cluster.client(1)) {
             var create = new TopicCreate.Request(TOPIC, 1, 3, Map.of(), false, false);
             admin.call(AdminMethods.TOPIC_CREATE, create, TIMEOUT);
         }
         return new FollowingReader(TOPIC, 1, cluster.bootstrap());
     }
 
-    private static ClusterUpgrade.Reply upgrade(ServeCluster cluster, int id) {
-        try (var admin = cluster.admin(id)) {
-            return admin.call(AdminMethods.CLUSTER_UPGRADE, new ClusterUpgrade.Request(false), TIMEOUT);
-        }
+    private static ClusterUpgrade.Reply upgrade(ProcessCluster cluster, int id) {
+        return cluster.call(id, AdminMethods.CLUSTER_UPGRADE, new ClusterUpgrade.Request(false), TIMEOUT);
     }
 
     /** Adds a producer, which needs an id, and waits until records of all are acknowledged. */
-    private static void work(ServeCluster cluster, List<NumberedProducer> producers) {
+    private static void work(ProcessCluster cluster, List<NumberedProducer> producers) {
         producers.add(new NumberedProducer("p" + producers.size(), TOPIC, 1, cluster.bootstrap()));
         for (var producer : producers) {
             int before = producer.acknowledged().size();
-            ServeCluster.await(
+            cluster.await(
                     "a record is acknowledged", () -> producer.acknowledged().size() > before);
         }
     }

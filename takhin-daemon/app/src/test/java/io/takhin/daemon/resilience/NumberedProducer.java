@@ -1,5 +1,6 @@
 package io.takhin.daemon.resilience;
 
+import io.takhin.daemon.harness.Polling;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -196,13 +197,13 @@ final class NumberedProducer implements AutoCloseable {
     /** Waits until the records that were sent so far, and one more, are acknowledged or have failed. */
     void awaitSent() {
         int before = sent.size();
-        ServeCluster.await("the acknowledgements", () -> acknowledged.size() + failures.size() > before);
+        Polling.FAST.await("the acknowledgements", () -> acknowledged.size() + failures.size() > before);
     }
 
     /** Sends nothing more and waits for the answers to what was sent. */
     @Override
     public void close() {
         stopping = true;
-        ServeCluster.await(thread.getName() + " ends", () -> !thread.isAlive());
+        Polling.FAST.await(thread.getName() + " ends", () -> !thread.isAlive());
     }
 }

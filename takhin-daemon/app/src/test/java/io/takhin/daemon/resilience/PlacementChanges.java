@@ -5,6 +5,7 @@ import io.takhin.common.admin.cluster.ClusterBalance;
 import io.takhin.common.admin.member.NodeDrain;
 import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,7 +31,7 @@ final class PlacementChanges implements AutoCloseable {
 
     private static final int NODES = 5;
 
-    private final ServeCluster cluster;
+    private final ProcessCluster cluster;
     private final List<String> topics;
     private final int partitions;
     private final Random random;
@@ -53,7 +54,7 @@ final class PlacementChanges implements AutoCloseable {
      * @param betweenFaults is held by the thread that injects a fault
      */
     PlacementChanges(
-            ServeCluster cluster, List<String> topics, int partitions, long seed, Stalls stalls, Lock betweenFaults) {
+            ProcessCluster cluster, List<String> topics, int partitions, long seed, Stalls stalls, Lock betweenFaults) {
         this.cluster = cluster;
         this.topics = topics;
         this.partitions = partitions;

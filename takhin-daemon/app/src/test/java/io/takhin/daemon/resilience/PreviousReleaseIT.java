@@ -7,6 +7,7 @@ import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.cluster.ClusterUpgrade;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.daemon.core.FeatureLevel;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,10 +31,10 @@ class PreviousReleaseIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void keepsTheRecordsAndStaysAtItsLevelUntilItIsRaised() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 1, PreviousRelease.serve())) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 1, PreviousRelease.serve())) {
             // Given
             int level;
-            try (var admin = cluster.admin(1)) {
+            try (var admin = cluster.client(1)) {
                 admin.call(
                         AdminMethods.TOPIC_CREATE,
                         new TopicCreate.Request(TOPIC, 1, 1, Map.of(), false, false),
@@ -49,22 +50,22 @@ class PreviousReleaseIT {
             cluster.awaitReady();
 
             // Then
-            try (var admin = cluster.admin(1);
+            try (var admin = cluster.client(1);
                     var reader = new FollowingReader(TOPIC, 1, cluster.bootstrap())) {
                 var raised = admin.call(AdminMethods.CLUSTER_UPGRADE, new ClusterUpgrade.Request(false), TIMEOUT);
                 assertEquals(level, raised.before());
                 assertEquals(FeatureLevel.NEWEST, raised.featureLevel());
                 var records = new RecordCheck(List.of(before, produce(cluster, "p1")), reader.values());
-                ServeCluster.await("all records are read", records::readAll);
+                cluster.await("all records are read", records::readAll);
                 assertEquals(List.of(), records.problems());
             }
         }
     }
 
     /** Runs a producer until some of its records are acknowledged. */
-    private static NumberedProducer produce(ServeCluster cluster, String name) {
+    private static NumberedProducer produce(ProcessCluster cluster, String name) {
         try (var producer = new NumberedProducer(name, TOPIC, 1, cluster.bootstrap())) {
-            ServeCluster.await(
+            cluster.await(
                     "a record is acknowledged", () -> !producer.acknowledged().isEmpty());
             return producer;
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,8 +44,8 @@ class ProduceOrderIT {
 
     @Test
     void keepsAllRecordsInOrderWithoutRetries() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 1);
-                var admin = cluster.admin(1);
+        try (var cluster = ProcessCluster.startWithLinks(directory, 1);
+                var admin = cluster.client(1);
                 var kafka = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             // Given
             admin.call(
@@ -59,7 +60,7 @@ class ProduceOrderIT {
             // Then
             assertEquals(LongStream.range(0, RECORDS).boxed().toList(), offsets);
             var end = new AtomicLong();
-            ServeCluster.await("all records without acknowledgement", () -> {
+            cluster.await("all records without acknowledgement", () -> {
                 end.set(end(kafka));
                 return end.get() >= 2 * RECORDS;
             });

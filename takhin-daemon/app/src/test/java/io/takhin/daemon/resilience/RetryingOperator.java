@@ -9,6 +9,8 @@ import io.takhin.common.admin.member.NodeDrain;
 import io.takhin.common.admin.member.NodeRemove;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.metadata.PlacementMachine;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -25,7 +27,7 @@ import java.util.function.Consumer;
  * @param events is told what the operator does
  * @param betweenFaults is held by the thread that injects a fault
  */
-record RetryingOperator(ServeCluster cluster, Consumer<String> events, Lock betweenFaults) {
+record RetryingOperator(ProcessCluster cluster, Consumer<String> events, Lock betweenFaults) {
 
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(5);
@@ -38,14 +40,14 @@ record RetryingOperator(ServeCluster cluster, Consumer<String> events, Lock betw
     void add() {
         int id;
         try {
-            id = cluster.startNewcomer();
+            id = cluster.startNext();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         var request = new NodeAdd.Request(String.valueOf(id), cluster.links().address(id), false, false, false);
         until("add node " + id, () -> {
             if (cluster.isAlive(id)) {
-                call(AdminMethods.NODE_ADD, request, ServeCluster.AWAIT_TIMEOUT);
+                call(AdminMethods.NODE_ADD, request, Polling.FAST.timeout());
             }
             return true;
         });
@@ -53,7 +55,7 @@ record RetryingOperator(ServeCluster cluster, Consumer<String> events, Lock betw
             cluster.include(id);
         } else {
             // A node whose addition was rolled back ends, like a removed one.
-            assertEquals(0, cluster.exitCode(id), () -> cluster.tail(id));
+            assertEquals(0, cluster.exit(id), () -> cluster.tail(id));
             add();
         }
     }
@@ -89,7 +91,7 @@ record RetryingOperator(ServeCluster cluster, Consumer<String> events, Lock betw
     <Q extends Record, R extends Record> R call(AdminMethod<Q, R> method, Q request, Duration timeout) {
         var ids = List.copyOf(cluster.ids());
         // Not by the seed: the number of calls depends on timing.
-        try (var admin = cluster.admin(ids.get(ThreadLocalRandom.current().nextInt(ids.size())))) {
+        try (var admin = cluster.client(ids.get(ThreadLocalRandom.current().nextInt(ids.size())))) {
             return admin.call(method, request, timeout);
         }
     }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.resilience;
 
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -15,15 +16,14 @@ final class Segments {
     private Segments() {}
 
     /** Waits until each partition has the same bytes on all nodes. */
-    static void awaitIdentical(ServeCluster cluster, String topic, int partitions) {
+    static void awaitIdentical(ProcessCluster cluster, String topic, int partitions) {
         for (int n = 0; n < partitions; n++) {
             int partition = n;
-            ServeCluster.await(
-                    "partition " + n + " is the same on all nodes", () -> identical(cluster, topic, partition));
+            cluster.await("partition " + n + " is the same on all nodes", () -> identical(cluster, topic, partition));
         }
     }
 
-    private static boolean identical(ServeCluster cluster, String topic, int partition) {
+    private static boolean identical(ProcessCluster cluster, String topic, int partition) {
         var all = cluster.ids().stream()
                 .map(id -> content(cluster.data(id), topic, partition))
                 .distinct()

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.kafka.ShareClients;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -38,15 +40,15 @@ class ShareGroupFaultsIT {
     Path directory;
 
     private interface Disturbance {
-        void run(ServeCluster cluster, ShareWorkers workers) throws Exception;
+        void run(ProcessCluster cluster, ShareWorkers workers) throws Exception;
     }
 
     @Test
     void keepsAcknowledgementsWhenALeaderIsKilled() throws Exception {
         check(3, (cluster, workers) -> {
-            try (var admin = cluster.admin(1)) {
+            try (var admin = cluster.client(1)) {
                 var topic = admin.call(
-                        AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("jobs"), ServeCluster.AWAIT_TIMEOUT);
+                        AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("jobs"), Polling.FAST.timeout());
                 cluster.kill(Integer.parseInt(
                         Objects.requireNonNullElse(topic.partitions().getFirst().leader(), "1")));
             }
@@ -74,14 +76,14 @@ class ShareGroupFaultsIT {
             var changes =
                     new PlacementChanges(cluster, List.of("jobs"), PARTITIONS, SEED, new Stalls(), new ReentrantLock());
             try (changes;
-                    var admin = cluster.admin(1)) {
-                ServeCluster.await(
+                    var admin = cluster.client(1)) {
+                cluster.await(
                         "replicas on a new node",
                         () -> admin
                                 .call(
                                         AdminMethods.TOPIC_DESCRIBE,
                                         new TopicDescribe.Request("jobs"),
-                                        ServeCluster.AWAIT_TIMEOUT)
+                                        Polling.FAST.timeout())
                                 .partitions()
                                 .stream()
                                 .anyMatch(partition -> partition.replicas().contains("4")
@@ -100,7 +102,7 @@ class ShareGroupFaultsIT {
                 "6",
                 "TAKHIN_GROUPS_OFFSETS_PARTITIONS",
                 "2");
-        try (var cluster = ServeCluster.start(directory, 3, settings);
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, settings);
                 var admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()))) {
             // Given
             admin.createTopics(List.of(new org.apache.kafka.clients.admin.NewTopic("jobs", PARTITIONS, (short) 3)))
@@ -126,9 +128,9 @@ class ShareGroupFaultsIT {
                 }
 
                 // Then
-                ServeCluster.await(
+                cluster.await(
                         "all records are delivered", () -> workers.delivered().containsAll(feeder.sent()));
-                ServeCluster.await("no lag", () -> lag(admin) == 0);
+                cluster.await("no lag", () -> lag(admin) == 0);
                 assertEquals(List.of(), List.copyOf(feeder.failures()));
                 assertEquals(List.of(), workers.problems());
                 System.out.println(feeder.sent().size() + " records, "

@@ -2,6 +2,7 @@ package io.takhin.daemon.resilience;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.takhin.daemon.harness.Polling;
 import io.takhin.daemon.kafka.ShareClients;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ final class ShareWorkers implements AutoCloseable {
     /** Waits until another acceptance is confirmed. */
     void awaitProgress(String when) {
         int before = confirmed.size();
-        ServeCluster.await("an accepted record " + when, () -> confirmed.size() > before || !problems.isEmpty());
+        Polling.FAST.await("an accepted record " + when, () -> confirmed.size() > before || !problems.isEmpty());
         assertEquals(List.of(), problems());
     }
 

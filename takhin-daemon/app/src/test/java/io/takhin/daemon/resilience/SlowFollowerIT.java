@@ -3,8 +3,9 @@ package io.takhin.daemon.resilience;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDescribe;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +44,7 @@ class SlowFollowerIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void holdsNobodyUpAndLosesNothingWhenAllAreKilledAfterwards() throws Exception {
-        try (var cluster = ServeCluster.start(directory, 3)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3)) {
             // Given
             create(cluster, TOPIC, PARTITIONS);
             create(cluster, BULK, 1);
@@ -75,7 +76,7 @@ class SlowFollowerIT {
                 progress(producers, 100);
                 producers.forEach(NumberedProducer::close);
                 var records = new RecordCheck(producers, reader.values());
-                ServeCluster.await(
+                cluster.await(
                         "the reader has it all",
                         () -> records.readAll() || !reader.problems().isEmpty());
 
@@ -95,11 +96,11 @@ class SlowFollowerIT {
         private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
         private final Thread thread;
 
-        Slowness(ServeCluster cluster, int node) {
+        Slowness(ProcessCluster cluster, int node) {
             thread = Thread.ofPlatform().name("takhin-test-slowness").start(() -> run(cluster, node));
         }
 
-        private void run(ServeCluster cluster, int node) {
+        private void run(ProcessCluster cluster, int node) {
             try {
                 while (!over.get()) {
                     cluster.signal(node, "STOP");
@@ -118,7 +119,7 @@ class SlowFollowerIT {
         @Override
         public void close() {
             over.set(true);
-            ServeCluster.await(thread.getName() + " ends", () -> !thread.isAlive());
+            Polling.FAST.await(thread.getName() + " ends", () -> !thread.isAlive());
             assertEquals(List.of(), List.copyOf(failures));
         }
     }
@@ -140,10 +141,10 @@ class SlowFollowerIT {
         }
     }
 
-    private static int leader(ServeCluster cluster) {
+    private static int leader(ProcessCluster cluster) {
         var found = new ArrayList<Integer>();
-        ServeCluster.await("a leader of the bulk", () -> {
-            try (var admin = cluster.admin(1)) {
+        cluster.await("a leader of the bulk", () -> {
+            try (var admin = cluster.client(1)) {
                 var leader = admin.call(
                                 AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(BULK), Duration.ofSeconds(10))
                         .partitions()
@@ -158,19 +159,14 @@ class SlowFollowerIT {
         return found.getFirst();
     }
 
-    private static void create(ServeCluster cluster, String topic, int partitions) {
-        try (var admin = cluster.admin(1)) {
-            admin.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, partitions, 3, Map.of(), false, false),
-                    Duration.ofSeconds(30));
-        }
+    private static void create(ProcessCluster cluster, String topic, int partitions) {
+        cluster.createTopic(topic, partitions, 3, Map.of());
     }
 
     private static void progress(List<NumberedProducer> producers, int acknowledgements) {
         for (var producer : producers) {
             int before = producer.acknowledged().size();
-            ServeCluster.await(
+            Polling.FAST.await(
                     acknowledgements + " more acknowledgements",
                     () -> producer.acknowledged().size() >= before + acknowledgements);
         }

@@ -144,7 +144,7 @@ final class Stalls {
      */
     synchronized void write(String title, Path directory, Path target) throws IOException {
         try (var earlier = Files.newDirectoryStream(Files.createDirectories(target));
-                var files = Files.newDirectoryStream(directory, "{log,out}-*")) {
+                var files = Files.newDirectoryStream(directory, "node-*.{log,out}")) {
             for (var file : earlier) {
                 Files.delete(file);
             }
@@ -158,7 +158,7 @@ final class Stalls {
     /** What happened around the stalls of the table that exceed the goal. */
     private String evidence(Path directory) throws IOException {
         var timeline = new ArrayList<>(events);
-        try (var logs = Files.newDirectoryStream(directory, "log-*")) {
+        try (var logs = Files.newDirectoryStream(directory, "node-*.log")) {
             for (var log : logs) {
                 Files.readAllLines(log).forEach(line -> logged(log, line).ifPresent(timeline::add));
             }

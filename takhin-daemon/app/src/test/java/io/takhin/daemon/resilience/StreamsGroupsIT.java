@@ -2,11 +2,10 @@ package io.takhin.daemon.resilience;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.daemon.harness.Polling;
+import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.Tally;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -46,10 +45,10 @@ class StreamsGroupsIT {
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void countsEachRecordOnceWhileLeadersAreKilled() throws Exception {
         System.out.println("seed " + SEED);
-        try (var cluster = ServeCluster.start(directory, 3)) {
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3)) {
             // Given
-            create(cluster, "in");
-            create(cluster, "counts");
+            cluster.createTopic("in", PARTITIONS, 3, Map.of());
+            cluster.createTopic("counts", PARTITIONS, 3, Map.of());
             try (var counts = new FollowingReader("counts", PARTITIONS, cluster.bootstrap(), true);
                     var first = application(cluster, "first");
                     var second = application(cluster, "second")) {
@@ -70,7 +69,7 @@ class StreamsGroupsIT {
                     awaitProgress(counts, "after " + faults.killLeader());
                 }
                 feeder.close();
-                ServeCluster.await(
+                cluster.await(
                         "all records are counted",
                         () -> read(counts).size() >= feeder.sent().size());
 
@@ -96,7 +95,7 @@ class StreamsGroupsIT {
         return "k" + Math.floorMod(value.hashCode(), KEYS);
     }
 
-    private KafkaStreams application(ServeCluster cluster, String instance) {
+    private KafkaStreams application(ProcessCluster cluster, String instance) {
         var builder = new StreamsBuilder();
         builder.<String, String>stream("in")
                 .groupBy((_, value) -> key(value))
@@ -126,15 +125,6 @@ class StreamsGroupsIT {
 
     private static void awaitProgress(FollowingReader counts, String when) {
         int before = read(counts).size();
-        ServeCluster.await("a count " + when, () -> read(counts).size() > before);
-    }
-
-    private static void create(ServeCluster cluster, String topic) {
-        try (var admin = cluster.admin(1)) {
-            admin.call(
-                    AdminMethods.TOPIC_CREATE,
-                    new TopicCreate.Request(topic, PARTITIONS, 3, Map.of(), false, false),
-                    Duration.ofSeconds(30));
-        }
+        Polling.FAST.await("a count " + when, () -> read(counts).size() > before);
     }
 }

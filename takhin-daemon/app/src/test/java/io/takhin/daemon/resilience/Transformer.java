@@ -1,5 +1,6 @@
 package io.takhin.daemon.resilience;
 
+import io.takhin.daemon.harness.Polling;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -170,6 +171,6 @@ final class Transformer implements AutoCloseable {
     @Override
     public void close() {
         stopping = true;
-        ServeCluster.await(thread.getName() + " ends", () -> !thread.isAlive());
+        Polling.FAST.await(thread.getName() + " ends", () -> !thread.isAlive());
     }
 }

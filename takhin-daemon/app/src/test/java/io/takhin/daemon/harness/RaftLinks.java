@@ -1,4 +1,4 @@
-package io.takhin.daemon.resilience;
+package io.takhin.daemon.harness;
 
 import io.takhin.junit.process.FreePorts;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * The links between the nodes' raft ports. Each node is known to its peers at a port of this proxy, so that a link can
  * be cut: what is sent over it stays under way until it is healed, as on a network that loses packets.
  */
-final class RaftLinks implements AutoCloseable {
+public final class RaftLinks implements AutoCloseable {
 
     private static final Pattern GREETING = Pattern.compile("\"nodeId\": ?(\\d+)");
     private static final int GREETING_BYTES_MAX = 4096;
@@ -71,7 +71,7 @@ final class RaftLinks implements AutoCloseable {
     }
 
     /** Where the peers reach a node. */
-    String address(int id) {
+    public String address(int id) {
         return "127.0.0.1:" + doors.get(id).getLocalPort();
     }
 
@@ -89,17 +89,17 @@ final class RaftLinks implements AutoCloseable {
     }
 
     /** Cuts a link in both directions. */
-    void cut(int one, int other) {
+    public void cut(int one, int other) {
         cut(List.of(Link.of(one, other)));
     }
 
     /** Cuts a node off from all others. */
-    void isolate(int id) {
+    public void isolate(int id) {
         separate(Set.of(id));
     }
 
     /** Cuts all links between some nodes and the others. */
-    void separate(Set<Integer> side) {
+    public void separate(Set<Integer> side) {
         cut(doors.keySet().stream()
                 .filter(other -> !side.contains(other))
                 .flatMap(other -> side.stream().map(id -> Link.of(id, other)))
@@ -112,7 +112,7 @@ final class RaftLinks implements AutoCloseable {
     }
 
     /** Lets everything through again. */
-    void heal() {
+    public void heal() {
         cut.clear();
     }
 

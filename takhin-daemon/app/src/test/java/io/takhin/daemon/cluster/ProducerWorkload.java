@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.JavaCommand;
-import io.takhin.junit.process.ChildProcesses;
-import io.takhin.testing.JavaProcess;
+import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -19,33 +18,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.FileRecords;
 
 /** Three producing {@link NodeProcess}es, and checks of their disks afterwards. */
-final class NodeProcesses implements AutoCloseable {
+final class ProducerWorkload implements AutoCloseable {
 
     static final List<Integer> IDS = List.of(1, 2, 3);
 
     private static final long AWAIT_TIMEOUT_S = 150;
 
     private final Path directory;
-    private final Map<Integer, String> voters = new TreeMap<>();
-    private final Map<Integer, Process> processes = new HashMap<>();
+    private final ProcessCluster cluster;
     private final Map<Integer, Integer> runs = new HashMap<>();
     private final NodeStates states;
     private boolean churn;
     private int producerExpiryS = 20;
 
-    NodeProcesses(Path directory) throws IOException {
+    ProducerWorkload(Path directory) throws IOException {
         this.directory = directory;
-        this.states = new NodeStates(IDS.stream().map(this::data).toList());
-        for (int id : IDS) {
-            voters.put(id, RaftFixture.freeAddress());
-        }
+        this.cluster = new ProcessCluster(directory, IDS.size());
+        this.states = new NodeStates(IDS.stream().map(cluster::data).toList());
+    }
+
+    /** The processes of the nodes, which have no admin API. Only {@link #start} may start them. */
+    ProcessCluster cluster() {
+        return cluster;
     }
 
     /** The content of the nodes' snapshots. */
@@ -113,7 +113,7 @@ final class NodeProcesses implements AutoCloseable {
 
     private Path log(int id, int partition) throws IOException {
         try (Stream<Path> files = Files.find(
-                directory.resolve("node-" + id).resolve("logs"),
+                cluster.data(id).resolve("logs"),
                 2,
                 (path, _) -> path.getFileName().toString().equals(NodeProcess.TOPIC + "-" + partition))) {
             return files.findFirst().orElseThrow();
@@ -152,7 +152,7 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     /** Starts a node that ends at a fault point; an empty text means none. */
-    void start(int id, String faultPoint) throws IOException {
+    void start(int id, String faultPoint) {
         int run = runs.merge(id, 1, Integer::sum);
         var command = JavaCommand.ofNode(
                 NodeProcess.class,
@@ -160,103 +160,43 @@ final class NodeProcesses implements AutoCloseable {
                 "-D" + NodeProcess.CHURN + "=" + churn,
                 "-D" + RaftFixture.PRODUCER_EXPIRY_S + "=" + producerExpiryS,
                 "-D" + FaultPoint.PROPERTY + "=" + faultPoint);
-        command.addAll(List.of(directory.toString(), String.valueOf(id), String.valueOf(run)));
-        voters.forEach((voter, address) -> command.add(voter + "=" + address));
-        processes.put(
-                id,
-                new ProcessBuilder(JavaProcess.forNode(id, command))
-                        .redirectErrorStream(true)
-                        .redirectOutput(output(id).toFile())
-                        .start());
-    }
-
-    private Path output(int id) {
-        return directory.resolve("output-" + id + "-" + runs.get(id));
+        var arguments = new ArrayList<>(List.of(directory.toString(), String.valueOf(id), String.valueOf(run)));
+        IDS.forEach(voter -> arguments.add(voter + "=" + cluster.raft(voter)));
+        cluster.launch(id, command, arguments);
     }
 
     /** Waits until a node has printed a line with this start in this run. */
-    void awaitLine(int id, String start) throws IOException {
-        try {
-            RaftFixture.await(
-                    "node " + id + " says " + start,
-                    Duration.ofSeconds(150),
-                    () -> said(id, start) || !processes.get(id).isAlive());
-            assertTrue(said(id, start), "node " + id + " ended");
-        } catch (AssertionError e) {
-            throw new AssertionError(e.getMessage() + "\n" + tail(id), e);
-        }
+    void awaitLine(int id, String start) {
+        cluster.await("node " + id + " says " + start, () -> said(id, start) || !cluster.isAlive(id));
+        assertTrue(said(id, start), () -> "node " + id + " ended\n" + cluster.tail(id));
     }
 
     /** Whether a line of this run starts with a text. */
     boolean said(int id, String start) {
-        try (Stream<String> lines = Files.lines(output(id))) {
-            return lines.anyMatch(line -> line.startsWith(start));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Stream.of(cluster.outputOfRun(id), cluster.logOfRun(id))
+                .flatMap(String::lines)
+                .anyMatch(line -> line.startsWith(start));
     }
 
-    /** Whether a line of this run contains a text. */
-    boolean logged(int id, String text) {
-        try (Stream<String> lines = Files.lines(output(id))) {
-            return lines.anyMatch(line -> line.contains(text));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** The last lines of this run. */
-    String tail(int id) {
-        try {
-            var lines = Files.readAllLines(output(id));
-            return String.join("\n", lines.subList(Math.max(0, lines.size() - 60), lines.size()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Waits until a node exits; returns its exit code. */
-    int awaitEnd(int id, String what) throws IOException, InterruptedException {
-        if (!process(id).waitFor(AWAIT_TIMEOUT_S, TimeUnit.SECONDS)) {
-            throw new AssertionError("node " + id + " was not at \"" + what + "\" in time\n" + tail(id));
-        }
-        return process(id).exitValue();
-    }
-
-    void kill(int id) throws InterruptedException {
-        process(id).destroyForcibly().waitFor();
-    }
-
-    /** Kills a node that may be blocked by its disk. */
-    void killSoon(int id) {
-        process(id).destroyForcibly();
-    }
-
-    boolean isRunning(int id) {
-        return process(id).isAlive();
+    /** Waits until a node exits at a fault point; returns its exit code. */
+    int awaitEnd(int id, String point) {
+        cluster.await("node " + id + " reaches \"" + point + "\"", () -> !cluster.isAlive(id));
+        return cluster.exit(id);
     }
 
     /** Waits until each node has had further records acknowledged; a node that ended is started again. */
-    void awaitProgress(String after, Duration timeout) throws IOException {
+    void awaitProgress(String after, Duration timeout) {
         var before = new HashMap<Integer, Long>();
         for (int id : IDS) {
             before.put(id, acknowledgedBy(id));
         }
         for (int id : IDS) {
             RaftFixture.await("node " + id + " produces after " + after, timeout, () -> {
-                restart(id);
+                if (!cluster.isAlive(id)) {
+                    start(id, "");
+                }
                 return acknowledgedBy(id) > before.get(id);
             });
-        }
-    }
-
-    private void restart(int id) {
-        if (!isRunning(id)) {
-            try {
-                start(id, "");
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
         }
     }
 
@@ -271,14 +211,6 @@ final class NodeProcesses implements AutoCloseable {
         }
     }
 
-    void signal(int id, String signal) throws IOException, InterruptedException {
-        assertTrue(ChildProcesses.signal(process(id), signal));
-    }
-
-    Path data(int id) {
-        return directory.resolve("node-" + id);
-    }
-
     /** Stops the load, waits until all nodes have all records, and stops them. */
     void end() throws IOException, InterruptedException {
         Files.createFile(directory.resolve("stop"));
@@ -290,20 +222,15 @@ final class NodeProcesses implements AutoCloseable {
             awaitLine(id, "synced");
         }
         RaftFixture.await("all have the same state", Duration.ofSeconds(AWAIT_TIMEOUT_S), states::same);
-        processes.values().forEach(Process::destroy);
+        IDS.forEach(id -> cluster.process(id).destroy());
         for (int id : IDS) {
-            assertTrue(process(id).waitFor(60, TimeUnit.SECONDS), "node " + id + " ends on SIGTERM");
+            assertTrue(cluster.process(id).waitFor(60, TimeUnit.SECONDS), "node " + id + " ends on SIGTERM");
         }
-    }
-
-    private Process process(int id) {
-        return Objects.requireNonNull(processes.get(id), "not started");
     }
 
     @Override
     public void close() {
-        processes.values().forEach(Process::destroyForcibly);
-        processes.values().forEach(process -> process.onExit().join());
+        cluster.close();
     }
 
     /** Compares the batches of all partitions on disk, from the highest start offset on. */
@@ -316,7 +243,7 @@ final class NodeProcesses implements AutoCloseable {
             var first = 0L;
             var batches = new HashMap<Integer, List<Batch>>();
             for (int id : IDS) {
-                var own = batches(data(id).resolve("logs").resolve(partition));
+                var own = batches(cluster.data(id).resolve("logs").resolve(partition));
                 first = Math.max(first, own.isEmpty() ? 0 : own.getFirst().baseOffset);
                 batches.put(id, own);
             }
@@ -334,7 +261,7 @@ final class NodeProcesses implements AutoCloseable {
     }
 
     private Set<String> partitions(int id) throws IOException {
-        var logs = data(id).resolve("logs");
+        var logs = cluster.data(id).resolve("logs");
         try (Stream<Path> directories = Files.find(
                 logs, 2, (path, file) -> file.isDirectory() && path.getNameCount() == logs.getNameCount() + 2)) {
             return new TreeSet<>(directories

@@ -1,4 +1,4 @@
-package io.takhin.daemon.resilience;
+package io.takhin.daemon.harness;
 
 import java.io.IOException;
 import java.net.Socket;
