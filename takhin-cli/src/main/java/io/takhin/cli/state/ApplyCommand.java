@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@code apply}. */
 public record ApplyCommand(Clients clients) implements Command {
@@ -66,7 +67,7 @@ public record ApplyCommand(Clients clients) implements Command {
                 invocation.print(ApplyResult.VIEW, plan.result(true, changes));
                 return;
             }
-            confirmDeletions(invocation, changes);
+            confirmDeletions(invocation, changes, plan.resets());
             run(invocation, steps, plan);
         }
     }
@@ -100,11 +101,12 @@ public record ApplyCommand(Clients clients) implements Command {
         return plan;
     }
 
-    private static void confirmDeletions(Invocation invocation, List<Change> changes) throws InterruptedException {
-        var deleted = changes.stream()
+    private static void confirmDeletions(Invocation invocation, List<Change> changes, List<String> resets)
+            throws InterruptedException {
+        var resources = changes.stream()
                 .filter(change -> change.action() == Action.DELETE)
-                .map(Change::text)
-                .collect(Collectors.joining(", "));
+                .map(Change::text);
+        var deleted = Stream.concat(resources, resets.stream()).collect(Collectors.joining(", "));
         if (!deleted.isEmpty()) {
             invocation.confirm("Delete what is not in the file: " + deleted + "? This can't be undone.");
         }

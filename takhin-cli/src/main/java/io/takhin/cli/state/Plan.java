@@ -23,6 +23,7 @@ final class Plan {
     private final List<Step> deletions = new ArrayList<>();
     private final List<Step> acls = new ArrayList<>();
     private final List<String> unlisted = new ArrayList<>();
+    private final List<String> resets = new ArrayList<>();
     private final List<String> differences = new ArrayList<>();
     private final List<String> conflicts = new ArrayList<>();
 
@@ -54,6 +55,16 @@ final class Plan {
     /** Notes a resource that is not in the file and is kept. */
     void unlisted(String thing) {
         unlisted.add(thing);
+    }
+
+    /** Notes a config that is not in the file, and that a step resets. */
+    void resets(String config) {
+        resets.add(config);
+    }
+
+    /** The configs that the steps reset. A reset retention may delete records. */
+    List<String> resets() {
+        return resets;
     }
 
     /** Notes a difference that no change can resolve. */

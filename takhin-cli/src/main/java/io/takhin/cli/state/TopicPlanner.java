@@ -192,9 +192,9 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
                 .filter(name -> !wanted.containsKey(name))
                 .sorted()
                 .toList();
-        if (!plan.prune()) {
-            extra.forEach(name -> plan.unlisted("config " + name + " of " + owner));
-        }
+        extra.stream()
+                .map(name -> "config " + name + " of " + owner)
+                .forEach(plan.prune() ? plan::resets : plan::unlisted);
         var remove = plan.prune() ? extra : List.<String>of();
         var details = new ArrayList<String>();
         set.forEach((name, value) -> details.add(name + ": " + known.getOrDefault(name, "default") + " -> " + value));

@@ -97,13 +97,32 @@ class ApplyTest {
 
         // When
         var sameCode = same.run("apply", "-f", "-", "--prune");
-        var otherCode = other.run("apply", "-f", "-", "--prune");
+        var otherCode = other.run("apply", "-f", "-", "--prune", "--yes");
 
         // Then
         assertEquals(List.of(ExitCode.OK, ExitCode.OK), List.of(sameCode, otherCode), same.err() + other.err());
         assertEquals("unchanged: the cluster already has this state\n", same.out());
         assertEquals(
                 new TopicSetDefaults.Request(Map.of("retention.ms", "-1"), List.of("segment.ms"), false),
+                client.requests().getLast());
+    }
+
+    @Test
+    void asksBeforeItResetsAConfigThatIsNotInTheFile() {
+        // Given
+        var client = cluster()
+                .answer(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Reply(Map.of("retention.ms", "-1")))
+                .answer(AdminMethods.TOPIC_SET_DEFAULTS, new TopicSetDefaults.Reply(Change.CHANGED, true, List.of()));
+        var cli = new CliRun(client).in("defaults: {}");
+
+        // When
+        var code = cli.run("apply", "-f", "-", "--prune");
+
+        // Then
+        assertEquals(ExitCode.REFUSED, code);
+        assertTrue(cli.err().contains("config retention.ms of the defaults"), cli.err());
+        assertEquals(
+                new TopicSetDefaults.Request(Map.of(), List.of("retention.ms"), true),
                 client.requests().getLast());
     }
 
@@ -115,10 +134,11 @@ class ApplyTest {
                 .answer(AdminMethods.TOPIC_DEFINITIONS, new TopicDefinitions.Reply(List.of(orders)))
                 .answer(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Reply(Map.of("retention.ms", "60000")))
                 .answer(AdminMethods.TOPIC_SET_DEFAULTS, new TopicSetDefaults.Reply(Change.CHANGED, false, List.of()));
-        var cli = new CliRun(client).in("{defaults: {retention.ms: -1}, topics: [{name: orders, configs: {}}]}");
+        var cli = new CliRun(client)
+                .in("{defaults: {retention.ms: -1}, topics: [{name: orders, configs: {}}, {name: payments}]}");
 
         // When
-        var code = cli.run("apply", "-f", "-");
+        var code = cli.run("apply", "-f", "-", "--prune", "--yes");
 
         // Then
         assertEquals(ExitCode.OK, code, cli.err());
