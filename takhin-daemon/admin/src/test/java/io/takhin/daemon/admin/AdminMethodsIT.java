@@ -110,6 +110,21 @@ class AdminMethodsIT {
         assertEquals(Map.of(), left.configs());
     }
 
+    @Test
+    void refusesToRemoveAnUnknownConfig() {
+        // Given
+        admin.client.call(AdminMethods.TOPIC_CREATE, create("orders", 1, Map.of(), false), TIMEOUT);
+        var typo = List.of("retension.ms");
+
+        // When
+        var ofDefaults = error(() -> setDefaults(Map.of(), typo));
+        var ofTopic = error(() -> admin.client.call(
+                AdminMethods.TOPIC_ALTER, new TopicAlter.Request("orders", Map.of(), typo, false), TIMEOUT));
+
+        // Then
+        assertEquals(List.of(ErrorCode.USAGE, ErrorCode.USAGE), List.of(ofDefaults.code(), ofTopic.code()));
+    }
+
     private TopicSetDefaults.Reply setDefaults(Map<String, String> set, List<String> remove) {
         return admin.client.call(
                 AdminMethods.TOPIC_SET_DEFAULTS, new TopicSetDefaults.Request(set, remove, false), TIMEOUT);

@@ -140,6 +140,7 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                 throw TakhinException.of(ErrorCode.USAGE, name + " is both set and removed");
             }
         }
+        requireKnown(rules, request.remove());
         var before = call.read(backend.topic(TopicSummaries.requireName(request.name()), call.left()))
                 .configs();
         var change = new ConfigChange(request.set(), request.remove());
@@ -169,6 +170,16 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                 ? "no restore point was stored before the " + change + " of topic " + topic.name()
                         + ", so the backup may lack its newest records; see takhin backup status"
                 : null;
+    }
+
+    /** Refuses the removal of a mistyped config, which would otherwise succeed as unchanged. */
+    static void requireKnown(TopicConfigRules rules, List<String> names) {
+        var known = rules.effective(Map.of()).stream().map(ConfigEntry::name).toList();
+        for (var name : names) {
+            if (!known.contains(name) && !name.equals(TopicState.PROTECTION)) {
+                throw TakhinException.of(ErrorCode.USAGE, "Unknown topic config name: " + name);
+            }
+        }
     }
 
     private TopicAlter.Reply setReplicationFactor(TopicAlter.Request request, int replicas, Call call) {

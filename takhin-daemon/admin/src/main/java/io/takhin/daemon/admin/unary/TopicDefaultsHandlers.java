@@ -24,6 +24,7 @@ public record TopicDefaultsHandlers(Backend backend, TopicConfigRules rules) {
         if (request.set().isEmpty() && request.remove().isEmpty()) {
             throw TakhinException.of(ErrorCode.USAGE, "no defaults to set or remove");
         }
+        TopicChangeHandlers.requireKnown(rules, request.remove());
         var before = current(call);
         var after = new TreeMap<>(before);
         after.putAll(request.set());
