@@ -47,7 +47,10 @@ sealed interface IncrementalChange {
                 case DELETE -> remove.add(name);
                 case APPEND, SUBTRACT -> {
                     var config = known.get(name);
-                    if (config == null || config.type() != ConfigType.LIST) {
+                    if (config == null) {
+                        return invalid(Errors.INVALID_CONFIG, "config " + name + " is unknown or not set");
+                    }
+                    if (config.type() != ConfigType.LIST) {
                         return invalid(Errors.INVALID_CONFIG, "config " + name + " is not a list");
                     }
                     set.put(name, list(config.value(), operation.value(), type == AlterConfigOp.OpType.APPEND));

@@ -167,7 +167,11 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
         if (converts && !value.trim().matches("-?[0-9]{1,9}")) {
             throw new IllegalArgumentException("config " + synonym.name() + " must be an integer, not " + value);
         }
-        return synonym.converter().apply(value);
+        // As in Kafka, any negative retention means no limit.
+        boolean isUnlimited = converts
+                && synonym.name().startsWith("log.retention.")
+                && value.trim().startsWith("-");
+        return isUnlimited ? "-1" : synonym.converter().apply(value);
     }
 
     @Override

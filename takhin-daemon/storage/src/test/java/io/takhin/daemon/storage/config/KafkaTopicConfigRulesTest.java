@@ -115,6 +115,11 @@ class KafkaTopicConfigRulesTest {
     }
 
     @Test
+    void aNegativeRetentionInHoursMeansNoLimit() {
+        assertEquals(Map.of("retention.ms", "-1"), rules.topicDefaults(Map.of("log.retention.hours", "-1")));
+    }
+
+    @Test
     void ignoresTheInitialDefaultsOnceItHasTheMetadata() {
         // When
         rules.useDefaultsIn(ClusterControl.NONE);
