@@ -58,7 +58,7 @@ class TopicDefaultsIT {
         assertTrue(run("export --only defaults").contains("123456789"));
         var health = cli(daemons, node);
         assertEquals(ExitCode.CONDITION_FALSE, health.run("health", "--strict", "-o", "json"));
-        assertTrue(health.out().contains("takhin topic set-defaults -c retention.ms=1"), health::out);
+        assertTrue(health.out().contains("topics.configs has retention.ms=1,"), health::out);
 
         // When
         run("topic set-defaults -c retention.ms=1");

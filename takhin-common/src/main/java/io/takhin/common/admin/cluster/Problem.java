@@ -64,7 +64,8 @@ public enum Problem {
             Subject.NODE,
             Effect.WARNING,
             "The topics.configs of a node differ from the topic defaults of the cluster, and have no effect.",
-            "Correct the configuration of the node, or change the defaults with takhin topic set-defaults."),
+            "Correct the configuration of the node. If its values are the right ones, use takhin topic set-defaults,"
+                    + " but a shorter retention deletes records of existing topics."),
     RESOURCES_LOW(
             Subject.NODE,
             Effect.WARNING,

@@ -13,7 +13,10 @@ import java.util.Optional;
  */
 public record DefaultsMismatch(Map<String, String> configured, TopicConfigRules rules) {
 
-    /** The differences, with the command that gives the cluster the configured values; empty if there are none. */
+    /**
+     * The differences; empty if there are none. The warning has no command to copy, because the setting is usually the
+     * outdated side, and its retention could delete records.
+     */
     public Optional<String> warning() {
         if (configured.isEmpty()) {
             return Optional.empty();
@@ -25,9 +28,8 @@ public record DefaultsMismatch(Map<String, String> configured, TopicConfigRules 
                 .toList();
         return differing.isEmpty()
                 ? Optional.empty()
-                : Optional.of("topics.configs is ignored where it differs from the cluster's defaults, which are "
-                        + String.join(", ", inEffect) + "; to change them, run: takhin topic set-defaults -c "
-                        + String.join(" -c ", differing));
+                : Optional.of("topics.configs has " + String.join(", ", differing)
+                        + ", which is ignored: the cluster's defaults are " + String.join(", ", inEffect));
     }
 
     /** NAME=VALUE for each configured name, with the effective value for a topic that has these configs. */

@@ -13,7 +13,7 @@ class DefaultsMismatchTest {
     private final KafkaTopicConfigRules cluster = new KafkaTopicConfigRules(Map.of("retention.ms", "1000"));
 
     @Test
-    void namesTheCommandThatGivesTheClusterTheConfiguredDefaults() {
+    void namesTheConfiguredValuesThatDifferAndThoseOfTheCluster() {
         // Given
         var configured = Map.of("retention.ms", "-1", "cleanup.policy", "delete");
 
@@ -22,7 +22,7 @@ class DefaultsMismatchTest {
 
         // Then
         assertTrue(warning.contains("retention.ms=1000"), warning);
-        assertTrue(warning.endsWith("takhin topic set-defaults -c retention.ms=-1"), warning);
+        assertTrue(warning.startsWith("topics.configs has retention.ms=-1, which is ignored"), warning);
     }
 
     @Test
