@@ -39,7 +39,8 @@ public record OneNodeAdmin(
         implements ClusterAdmin {
 
     private static final String CONVERT =
-            "convert the node to a cluster of one: stop it, run takhin init --convert, and start it";
+            "convert the node to a cluster of one: stop it, run takhin init --convert with its --config or"
+                    + " --data-dir, and start it";
 
     /** Raises the feature level. */
     @FunctionalInterface

@@ -503,7 +503,8 @@ public final class DiskLogStore implements ReplicaStore {
                     .ifPresent(problem -> texts.put(
                             id,
                             problem
-                                    + ". No other node has a copy: restore the files and restart the node, or "
+                                    + ". No other node has a copy: restore only the damaged files and restart the"
+                                    + " node, or "
                                     + conversion
                                     + "see what would be lost without them: "
                                     + SalvageRequest.dryRunCommand(slot.topic(), id))));

@@ -195,7 +195,7 @@ public final class DirectoryInit {
         var data = configuration.node().dataDir();
         if (!StandaloneFiles.hasMetadata(data)) {
             throw TakhinException.of(ErrorCode.NOT_FOUND, data + " has no data to convert")
-                    .withHint("for a new directory, omit --convert");
+                    .withHint("name the node's directory with --data-dir or --config; for a new one, omit --convert");
         }
         DaemonLog.hold();
         var converted = dryRun ? conversion.check(wanted) : conversion.run(wanted, address(configuration.raft()));
