@@ -145,7 +145,8 @@ public enum Problem {
             Subject.PARTITION,
             Effect.WARNING,
             "A recovery has discarded the damaged records of a partition.",
-            "Restore them from a backup if they are needed, then run takhin health --acknowledge against that node."),
+            "If they are needed, restore them from a backup, or within a day from the files in logs/.trash."
+                    + " Then run takhin health --acknowledge against that node."),
     REPLICA_REPAIRED(
             Subject.PARTITION,
             Effect.WARNING,

@@ -246,7 +246,8 @@ class LogDamageTest {
         assertEquals(written.subList(0, 1), everything());
         try (var trash = Files.list(store.directory.resolve(".trash"))) {
             var kept = trash.filter(file -> file.toString()
-                            .contains("stray-" + segments.getLast().getFileName()))
+                            .contains("stray-" + segments.getLast().getParent().getFileName() + "_"
+                                    + segments.getLast().getFileName()))
                     .findFirst()
                     .orElseThrow();
             assertArrayEquals(last, Files.readAllBytes(kept));

@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * deleted-[name].[n]                     what was deleted
  * copy-[topic]-[p].[topicId].[n]/        records of a partition
  * stray-[topic]-[p].[topicId].[n]/       the same, kept for at least a day
+ * stray-[topic]-[p]_[file].[n]           a segment of a partition, kept for at least a day
  * stray-[name].[n]                       other files that are kept for at least a day
  * </pre>
  */
@@ -212,14 +213,14 @@ public final class Trash {
 
     /** Removes a file or directory that an operator may still want, and keeps it for a day. Does not sync. */
     public void keep(Path victim, String reason) throws IOException {
-        var target = free(n -> KEPT + shortName(victim) + "." + n);
+        var target = free(n -> KEPT + keptName(victim) + "." + n);
         Files.createDirectories(directory);
         kept(victim, Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE), reason);
     }
 
     /** Like {@link #keep}, but the file stays in place until the caller removes it. */
     public void keepCopy(Path file, String reason) throws IOException {
-        var target = free(n -> KEPT + shortName(file) + "." + n);
+        var target = free(n -> KEPT + keptName(file) + "." + n);
         Files.createDirectories(directory);
         schedule(target, KEPT_MS);
         copy(file, 0, target);
@@ -282,6 +283,13 @@ public final class Trash {
     /** The name of a partition's directory may have the maximum length already. */
     private static String shortName(Path victim) {
         return "%.100s".formatted(victim.getFileName());
+    }
+
+    /** Only its directory shows the partition of a segment. */
+    private static String keptName(Path victim) {
+        return victim.toString().endsWith(".log") && Files.isRegularFile(victim)
+                ? shortName(Objects.requireNonNull(victim.getParent())) + "_" + shortName(victim)
+                : shortName(victim);
     }
 
     private static boolean is(String prefix, Path entry) {
