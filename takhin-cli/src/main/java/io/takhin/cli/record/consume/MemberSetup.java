@@ -134,8 +134,11 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
     }
 
     private String topicId(String topic) {
-        return clients.call(invocation, AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic))
-                .id();
+        // The member polls no records meanwhile, so the timeout is short.
+        try (var client = clients.open(invocation.globals())) {
+            return client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), Duration.ofSeconds(2))
+                    .id();
+        }
     }
 
     private void requireSupportedOptions() {

@@ -124,8 +124,9 @@ public final class ConsumerGroupConsumption {
                     member.leaving = true;
                 }
             }
-        } catch (InterruptException e) {
+        } catch (InterruptException | InterruptedException e) {
             var _ = Thread.interrupted();
+            recreated.check();
             throw new InterruptedException();
         } catch (KafkaException e) {
             throw KafkaClients.translated(e, request);
@@ -195,8 +196,8 @@ public final class ConsumerGroupConsumption {
             }
             var records = consumer.poll(POLL);
             write(consumer, records, startNs);
+            recreated.checkIfDue(System.nanoTime());
             if (!records.isEmpty()) {
-                recreated.checkIfDue(System.nanoTime());
                 lastNs = clock.getAsLong();
             }
             if (count >= request.countMax().orElse(Long.MAX_VALUE)

@@ -245,6 +245,33 @@ class OvertakenReadersIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"idle, false", "interrupted, true"})
+    void aMemberWarnsOfARecreatedTopicWithoutFurtherRecords(String topic, boolean interrupts) throws Exception {
+        // Given
+        fill(topic, 1);
+        var reader = cli(DAEMONS, 1).withRealTimeouts();
+        var member = Thread.ofPlatform().start(() -> reader.run("consume", topic, "--group", topic));
+        try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", DAEMONS.kafka(1)))) {
+            DAEMONS.await("the first records", () -> reader.out().lines().count() == PARTITIONS);
+
+            // When
+            admin.deleteTopics(List.of(topic)).all().get();
+            admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) 1)))
+                    .all()
+                    .get();
+            if (!interrupts) {
+                DAEMONS.await("the warning", () -> reader.err().contains("created again"));
+            }
+        } finally {
+            member.interrupt();
+            member.join();
+        }
+
+        // Then
+        assertTrue(reader.err().contains("topic " + topic + " was deleted and created again"), reader::err);
+    }
+
     private static void recreate(String topic) {
         try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", DAEMONS.kafka(1)))) {
             assertDoesNotThrow(() -> admin.deleteTopics(List.of(topic)).all().get());
