@@ -49,7 +49,7 @@ class OriginalsTest {
     private static final String INSTRUCTIONS = """
         Classes that patches replace or imitate have changed. For each one:
         compare its source in the old and the new version of Ratis (github.com/apache/ratis, tags ratis-VERSION),
-        carry over to the patch what is new, or remove the patch if it is no longer needed, and update README.md.
+        carry over to the patch what is new, or remove the patch if it is no longer needed, and update PATCHES.md.
         Then accept the new fingerprints with -Dgolden.write=true.
         """;
 
@@ -99,11 +99,11 @@ class OriginalsTest {
     }
 
     @Test
-    void everyPatchIsInTheReadme() throws IOException {
-        var page = Files.readString(Path.of("README.md"));
+    void everyPatchIsExplained() throws IOException {
+        var page = Files.readString(Path.of("PATCHES.md"));
         for (var patch : Originals.patches()) {
             var name = patch.substring(patch.lastIndexOf('.') + 1);
-            assertTrue(page.contains("`" + name + "`"), "README.md does not explain " + name);
+            assertTrue(page.contains("`" + name + "`"), "PATCHES.md does not explain " + name);
         }
     }
 

@@ -61,7 +61,7 @@ class UpstreamReportsTest {
         var patched = run(test, classPath());
 
         // Then
-        assertTrue(original.isPresent(), "Ratis has fixed this: remove the patch (see README.md) and the page");
+        assertTrue(original.isPresent(), "Ratis has fixed this: remove the patch (see PATCHES.md) and the page");
         assertInstanceOf(AssertionError.class, original.get());
         if (!page.endsWith(UNPATCHED)) {
             assertEquals(Optional.empty(), patched);
