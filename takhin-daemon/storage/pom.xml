@@ -76,6 +76,7 @@
               <arguments>
                 <argument>@${root.dir}/packaging/jvm/access.jvm</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-Dslf4j.internal.verbosity=ERROR</argument>
                 <argument>-classpath</argument>
                 <classpath/>
                 <argument>${project.basedir}/src/build/java/GenerateMapState.java</argument>
