@@ -222,6 +222,8 @@ final class RaftCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        // All nodes hand over first, because a transfer to a node that has just stopped waits for its timeout.
+        running.values().forEach(RaftBackend::handOver);
         running.values().forEach(RaftBackend::close);
         faults.assertNoBug();
     }
