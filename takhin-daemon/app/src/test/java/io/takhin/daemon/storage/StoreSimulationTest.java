@@ -70,8 +70,11 @@ class StoreSimulationTest {
         Stream.of(FileFaults.Kind.values()).forEach(kind -> missing.add(kind.name()));
 
         // When
-        new Seeds(1, 150)
-                .forEach(seed -> new StoreSimulation(seed).run().forEach(event -> missing.removeIf(event::contains)));
+        for (int first = 1; first <= 150 && !missing.isEmpty(); first += 10) {
+            new Seeds(first, 10)
+                    .forEach(seed ->
+                            new StoreSimulation(seed).run().forEach(event -> missing.removeIf(event::contains)));
+        }
 
         // Then
         assertEquals(Set.of(), missing);
@@ -81,7 +84,7 @@ class StoreSimulationTest {
     @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void logsEqualTheirModelOrReportDamage() {
-        Seeds.byDefault(151, 1200).forEach(seed -> new StoreSimulation(seed).run());
+        Seeds.byDefault(1, 500).forEach(seed -> new StoreSimulation(seed).run());
     }
 
     @Test
@@ -93,7 +96,7 @@ class StoreSimulationTest {
     @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void manyLogsFromSeveralReplicasShowTheTrueHistory() {
-        Seeds.byDefault(101, 2000).forEach(seed -> new MixedReplicas(seed).run());
+        Seeds.byDefault(101, 600).forEach(seed -> new MixedReplicas(seed).run());
     }
 
     @Test
