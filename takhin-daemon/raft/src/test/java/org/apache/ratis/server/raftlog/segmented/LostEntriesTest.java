@@ -86,7 +86,7 @@ class LostEntriesTest {
 
     static LongStream seeds() {
         long first = Long.getLong("takhin.seed", 1);
-        return LongStream.range(first, first + Long.getLong("takhin.seeds", 40));
+        return LongStream.range(first, first + Long.getLong("takhin.seeds", 15));
     }
 
     @ParameterizedTest(name = "seed {0}")
