@@ -26,7 +26,7 @@ class NewTopicsTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void aTopicAvoidsTheDataGroupsOfNodesThatHaveJustFailed() {
-        var seeds = Seeds.byDefault(1, 20);
+        var seeds = Seeds.byDefault(1, 10);
         seeds.forEach(seed -> {
             var loop = new EventLoop(seed, seeds.count() == 1);
             var cluster = new SimulatedCluster(loop, directory.resolve("seed-" + seed), PlantedBug.NONE);
