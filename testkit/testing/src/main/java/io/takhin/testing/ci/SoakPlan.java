@@ -29,6 +29,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
     private static final List<TestRun> SEEDED = List.of(
             run("ClusterFaultsIT#keeps*"),
             simulation("ReplicaSimulationTest#replicasStayEqual*", "seeds=100"),
+            simulation("ComparisonSimulationTest#namesTheReplicasOf*", "seeds=2000"),
             run("DiskFaultsIT#eachNodeReturns*", "faults=12"),
             run("ClusterFaultsIT#keeps*", "large=true"),
             simulation("StoreSimulationTest#logsEqualTheirModel*", "seeds=10000"),

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ComparisonSimulationTest {
 
     private static final long SEED = Long.getLong("takhin.seed", 1);
-    private static final int SEEDS = Integer.getInteger("takhin.seeds", 300);
+    private static final int SEEDS = Integer.getInteger("takhin.seeds", 100);
     private static final PartitionId ID = new PartitionId(new TopicId(1, 2), 0);
 
     /** Three nodes whose answers depend on their ids and on the requested index. */
