@@ -33,7 +33,8 @@ class RecoveredBackupTest {
     private int serial;
 
     static LongStream seeds() {
-        return LongStream.range(0, 60);
+        long first = Long.getLong("takhin.seed", 0);
+        return LongStream.range(first, first + Long.getLong("takhin.seeds", 20));
     }
 
     @ParameterizedTest

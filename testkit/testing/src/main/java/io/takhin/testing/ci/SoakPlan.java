@@ -49,6 +49,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             run("ClusterFaultsIT#loses*", "duration=PT3M"),
             run("GrowAndShrinkIT"),
             simulation("BackupSimulationTest#everyRestorePoint*", "seeds=50"),
+            simulation("RecoveredBackupTest#namesExactly*", "seeds=200"),
             run("ExactlyOnceIT", "faults=4"),
             simulation("ShareSimulationTest#*InRandomHistories", "seeds=500"),
             run("CrashIT", "faults=10"),
