@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -284,15 +285,17 @@ class VerificationIT {
     }
 
     @Test
+    @Tag("long")
     void reportsNothingWhileRecordsAreWrittenTrimmedAndCompacted() throws Exception {
         // Given
         long seed = Long.getLong("takhin.seed", 1);
+        int appends = Integer.getInteger("takhin.appends", 80);
         var random = new Random(seed);
         create(COMPACTED, 0);
         try (var thread = Executors.newSingleThreadExecutor()) {
             // When
             var load = thread.submit(() -> {
-                for (int n = 0; n < 200; n++) {
+                for (int n = 0; n < appends; n++) {
                     append("k" + random.nextInt(8), random.nextInt(4) == 0 ? null : LARGE);
                     if (random.nextInt(3) == 0) {
                         Compactions.run(store(random.nextInt(1, 4)));

@@ -54,6 +54,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("ShareSimulationTest#*InRandomHistories", "seeds=500"),
             run("CrashIT", "faults=10"),
             run("MovingNodesIT"),
+            run("VerificationIT#reportsNothingWhileRecords*", "appends=200"),
             run("HandoverCommandsIT", "rounds=6"),
             run("OvertakenReadersIT#eachOffset*"),
             simulation("ApplyFuzzTest", "fuzz.entries=20000"),
