@@ -219,8 +219,8 @@ class ChronicleMetadataStoreTest extends MetadataStoreContractTest {
         // Given
         MetadataImage image;
         try (var store = open(directory)) {
-            // When
-            for (int i = 1; i <= 500; i++) {
+            // When: their configs alone exceed the 10 MB to which the first map can grow
+            for (int i = 1; i <= 250; i++) {
                 store.apply(i, List.of(new TopicCreated(huge(i))));
             }
             image = store.image();
