@@ -108,6 +108,10 @@ class KafkaClientsIT {
             var records = consumer.poll(Duration.ofSeconds(6));
             // Then
             assertEquals(1, records.count(), "the fetch did not end after the append");
+
+            // Ends the next fetch, for which the consumer would wait when it closes.
+            producer.send(new ProducerRecord<>("waited-for", 0, null, bytes("third")))
+                    .get(30, TimeUnit.SECONDS);
         }
     }
 
@@ -287,6 +291,9 @@ class KafkaClientsIT {
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> more) {
-        return new KafkaConsumer<>(config(more), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        var config = config(more);
+        // A consumer waits for its last fetch when it closes.
+        config.putIfAbsent("fetch.max.wait.ms", 50);
+        return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 }
