@@ -9,6 +9,7 @@ import io.takhin.common.config.Configuration;
 import io.takhin.common.config.Limit;
 import io.takhin.common.config.Setting;
 import io.takhin.common.json.Doc;
+import io.takhin.daemon.ClassFileText;
 import io.takhin.daemon.MainClasses;
 import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.testing.Clone;
@@ -181,8 +182,12 @@ class LimitsReferenceTest {
     }
 
     private static Stream<String> constants() {
+        var annotation = List.of(Limit.class.descriptorString());
         var fields = new ClassFileImporter()
-                .withImportOption(new MainClasses()).importPackages("io.takhin").stream()
+                        .withImportOption(new MainClasses())
+                        .withImportOption(location -> ClassFileText.mayContain(location, annotation))
+                        .importPackages("io.takhin")
+                        .stream()
                         .flatMap(type -> type.getFields().stream())
                         .filter(field -> field.isAnnotatedWith(Limit.class))
                         .map(JavaField::reflect)
