@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ class LargestMessagesTest {
     private static final long OFFSET = 1L << 40;
 
     @Test
+    @Tag("long")
     void aDataGroupWithTheLargestTopicCanBeCompared() {
         // Given
         var extents = Collections.nCopies(
