@@ -53,6 +53,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.RequestContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GuardedApisTest {
@@ -82,6 +83,7 @@ class GuardedApisTest {
 
     /** Kafka's linked collections can need quadratic time for similar names. */
     @Test
+    @Tag("long")
     void refusesManySimilarTopicsInAShortTime() throws Exception {
         // Given
         var topics = IntStream.range(0, 400_000)
