@@ -39,6 +39,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,6 +169,7 @@ class DeferredReplicationTest {
      * Whatever is deferred: one stalled follower stops no commit, two stop all, and in the end both have all entries.
      */
     @Test
+    @Tag("long")
     void aDeferralChangesNoOutcome() throws Exception {
         long seed = Long.getLong("takhin.seed", 42);
         System.out.println("seed " + seed);
