@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentFixture.Origin;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -118,6 +119,7 @@ class SegmentRecoveryTest {
     }
 
     @Test
+    @Tag("long")
     void rejectsDamageBeforeOtherEntries() throws IOException {
         // Given
         var entries = List.of(entry(7, 100), entry(8, 300), entry(9, 20));
