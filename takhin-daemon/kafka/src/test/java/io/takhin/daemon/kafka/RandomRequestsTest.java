@@ -33,6 +33,7 @@ import org.apache.kafka.common.protocol.types.Type;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,7 @@ class RandomRequestsTest {
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
     @Test
+    @Tag("long")
     void answersEveryWellFormedRequestWithoutAnInternalError() throws Exception {
         try (var node = KafkaTestNode.start(data, kind);
                 var admin = Admin.create(Map.of("bootstrap.servers", node.bootstrap()))) {
