@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,7 +46,7 @@ class VotingRuleTest {
             new Condition("damaged, but looks torn", NEWEST, RECENT, RECENT, ANY));
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @ValueSource(ints = {1, 2, 3, 4})
     void electsOnlyLogsWithAllCommittedEntriesAndWaitsOnlyForAReason(int size) {
         combinations(size).forEach(voters -> {
             for (int leader = 0; leader < size; leader++) {
@@ -55,6 +56,12 @@ class VotingRuleTest {
                 }
             }
         });
+    }
+
+    @Test
+    @Tag("long")
+    void holdsForFiveVoters() {
+        electsOnlyLogsWithAllCommittedEntriesAndWaitsOnlyForAReason(5);
     }
 
     @Test
