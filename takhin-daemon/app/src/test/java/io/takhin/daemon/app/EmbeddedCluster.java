@@ -52,6 +52,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -221,14 +222,24 @@ final class EmbeddedCluster extends TestCluster implements AutoCloseable {
     /** Shuts down those of the nodes that run. */
     void stop(int... ids) {
         checkedLog.append(printLog());
-        try (var threads = Executors.newCachedThreadPool()) {
-            IntStream.of(ids)
-                    .mapToObj(running::remove)
-                    .filter(Objects::nonNull)
-                    .forEach(daemon -> threads.execute(daemon::close));
+        List<Daemon> daemons = IntStream.of(ids)
+                .mapToObj(running::remove)
+                .filter(Objects::nonNull)
+                .toList();
+        if (daemons.size() > 1) {
+            // A node transfers its leadership only once. If it did so while the others close, the transfer of each
+            // Raft group would wait for its timeout.
+            inParallel(daemons, Daemon::handOver);
         }
-        // Nodes that stop together fail to hand their leadership to each other.
+        inParallel(daemons, Daemon::close);
+        // The log of a shutdown is not checked, because transfers of leadership can fail.
         printLog();
+    }
+
+    private static <T> void inParallel(List<T> targets, Consumer<T> action) {
+        try (var threads = Executors.newCachedThreadPool()) {
+            targets.forEach(target -> threads.execute(() -> action.accept(target)));
+        }
     }
 
     /** Stops idle nodes, and leaves their files as they were before the shutdown. */
