@@ -10,6 +10,9 @@ import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.client.Login;
+import io.takhin.common.admin.cluster.ClusterExaminePartitions;
+import io.takhin.common.admin.cluster.ClusterRecover;
+import io.takhin.common.admin.cluster.ClusterRecoverPartition;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.SecurityAuthorize;
@@ -304,7 +307,7 @@ class PermissionsIT {
         boolean refused = false;
         var text = new StringBuilder();
         for (boolean emptyLists : new boolean[] {false, true}) {
-            var json = RecordJson.toBytes(new SampleRequests(KNOWN, emptyLists).of(method.request()));
+            var json = RecordJson.toBytes(sample(method, emptyLists));
             var request = request(admin, method.path(), token).POST(HttpRequest.BodyPublishers.ofByteArray(json));
             boolean changes = method.kind() == AdminMethod.Kind.CHANGE && !hasDryRun(method);
             if (changes) {
@@ -318,6 +321,22 @@ class PermissionsIT {
             }
         }
         return new Answer(refused, text.toString());
+    }
+
+    /**
+     * The dry runs of a salvage name a partition that does not exist, because a replica serves them only every two
+     * seconds. The permission is checked first.
+     */
+    private static Object sample(AdminMethod<?, ?> method, boolean emptyLists) {
+        int missing = 99;
+        var name = method.name();
+        if (name.equals(AdminMethods.CLUSTER_RECOVER_PARTITION.name())) {
+            return new ClusterRecoverPartition.Request(KNOWN, missing, true, null);
+        }
+        if (name.equals(AdminMethods.CLUSTER_EXAMINE_PARTITIONS.name()) && !emptyLists) {
+            return new ClusterExaminePartitions.Request(List.of(new ClusterRecover.Partition(KNOWN, missing)));
+        }
+        return new SampleRequests(KNOWN, emptyLists).of(method.request());
     }
 
     /** Whether the samples of its requests change nothing, so that the replies are always the same. */
