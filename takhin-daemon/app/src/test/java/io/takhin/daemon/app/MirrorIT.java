@@ -103,6 +103,9 @@ class MirrorIT {
         target = new ProcessCluster(directory.resolve("target"), 1);
         source.set("TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL", "1d");
         target.set("TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL", "1s");
+        // A member that does not get its assignment when it joins gets it with a later heartbeat.
+        target.set("TAKHIN_GROUPS_HEARTBEAT_INTERVAL", "500ms");
+        target.set("TAKHIN_GROUPS_ASSIGNMENT_INTERVAL", "0s");
         source.startAgain(1, 1);
         target.startVoters(1);
         source.awaitReady(1);
@@ -250,10 +253,11 @@ class MirrorIT {
                         "mirror old");
             }
             assertContains(
-                    assertThrows(ExecutionException.class, () -> here.createPartitions(
-                                            Map.of(topic, NewPartitions.increaseTo(3)))
-                                    .all()
-                                    .get())
+                    assertThrows(
+                                    ExecutionException.class,
+                                    () -> here.createPartitions(Map.of(topic, NewPartitions.increaseTo(3)))
+                                            .all()
+                                            .get())
                             .getMessage(),
                     "mirror old");
 
@@ -287,8 +291,9 @@ class MirrorIT {
         commit(here, "moved", topic, 3);
         try (var consumer = MirrorRig.consumer(target.kafka(1), Map.of("group.id", "joined"))) {
             consumer.subscribe(List.of(topic));
-            target.await("an assignment", () -> !consumer.poll(Duration.ofMillis(100))
-                    .isEmpty());
+            target.await(
+                    "an assignment",
+                    () -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
         }
 
         // When
@@ -523,12 +528,14 @@ class MirrorIT {
         readHere("back", topic);
         readHere("mixed", "unrelated");
         here.deleteTopics(List.of(topic)).all().get();
-        target.await("the deletion of the offsets", () -> here.listConsumerGroupOffsets("back")
-                .partitionsToOffsetAndMetadata()
-                .toCompletionStage()
-                .toCompletableFuture()
-                .join()
-                .isEmpty());
+        target.await(
+                "the deletion of the offsets",
+                () -> here.listConsumerGroupOffsets("back")
+                        .partitionsToOffsetAndMetadata()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join()
+                        .isEmpty());
 
         // When
         createTopic(there, topic, 1, Map.of());
@@ -689,8 +696,10 @@ class MirrorIT {
 
         // When
         mirror.pause(false);
-        target.await("the first records", () -> mirror.status().topics().stream()
-                .anyMatch(each -> each.name().equals(topic) && each.lagMs() != null));
+        target.await(
+                "the first records",
+                () -> mirror.status().topics().stream()
+                        .anyMatch(each -> each.name().equals(topic) && each.lagMs() != null));
         target.kill(1);
         target.startVoters(1);
         copy(topic);
@@ -1585,6 +1594,9 @@ class MirrorIT {
         for (var topic : topics) {
             createTopic(there, topic, 1, Map.of());
             fill(topic, 0, 10);
+        }
+        // The topics are copied at the same time, so only the first one needs a wait.
+        for (var topic : topics) {
             copy(topic);
         }
     }
