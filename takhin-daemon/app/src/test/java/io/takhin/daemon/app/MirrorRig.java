@@ -172,7 +172,10 @@ final class MirrorRig {
                 "enable.auto.commit",
                 false,
                 "allow.auto.create.topics",
-                false));
+                false,
+                // Closing a consumer waits for its pending fetch.
+                "fetch.max.wait.ms",
+                50));
         configs.putAll(more);
         return new KafkaConsumer<>(configs, new StringDeserializer(), new StringDeserializer());
     }
@@ -196,7 +199,7 @@ final class MirrorRig {
 
     /** All records of a topic that a consumer with {@code read_committed} gets, sorted by partition and offset. */
     static List<ConsumerRecord<String, String>> committed(String servers, String topic) {
-        try (var consumer = consumer(servers, Map.of("isolation.level", "read_committed", "fetch.max.wait.ms", 50))) {
+        try (var consumer = consumer(servers, Map.of("isolation.level", "read_committed"))) {
             var ends = consumer.endOffsets(partitions(consumer, topic));
             consumer.assign(ends.keySet());
             var all = new ArrayList<ConsumerRecord<String, String>>();
