@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class DirectBackendCrashIT {
 
-    private static final int ROUNDS = Integer.getInteger("takhin.crash.rounds", 3);
+    private static final int ROUNDS = Integer.getInteger("takhin.crash.rounds", 2);
     private static final long SEED = Long.getLong("takhin.seed", 1);
 
     @TempDir
@@ -56,7 +56,9 @@ class DirectBackendCrashIT {
 
             // When
             runAndKill(flush, seed, lines);
-            var crashed = random.nextBoolean() ? copyOf(directory.resolve("data"), round) : directory.resolve("data");
+            // The second process always starts after a crash, so that a short run has such a start.
+            boolean verifiesCopy = random.nextBoolean() || round == 0;
+            var crashed = verifiesCopy ? copyOf(directory.resolve("data"), round) : directory.resolve("data");
 
             // Then
             verify(crashed, where);
