@@ -18,10 +18,10 @@ import java.util.Map;
 /** Runs the nodes of a {@link ProcessCluster} with {@code takhin serve}, and creates command lines for them. */
 public final class CliNodes {
 
-    /** Nodes have several data groups, whatever the number of cores. */
+    /** Nodes have several data groups, whatever the number of cores, and new consumer groups start at once. */
     public static final NodeSetup SERVE = new NodeSetup(
             () -> ProgramCommand.of(List.of("serve")),
-            Map.of("TAKHIN_RAFT_DATA_GROUPS", "3"),
+            Map.of("TAKHIN_RAFT_DATA_GROUPS", "3", "TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s"),
             new Polling(Duration.ofMinutes(2), Duration.ofMillis(200)),
             CliNodes::waitReady);
 
