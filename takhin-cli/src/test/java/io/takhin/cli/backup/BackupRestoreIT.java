@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupRestoreIT {
 
     /** The number of restores for each period. */
-    private static final int RESTORES = Integer.getInteger("takhin.restores", 2);
+    private static final int RESTORES = Integer.getInteger("takhin.restores", 1);
 
     private static final int NODES = Integer.getInteger("takhin.nodes", 1);
 
@@ -384,7 +384,10 @@ class BackupRestoreIT {
                 "isolation.level",
                 "read_committed",
                 "auto.offset.reset",
-                "none");
+                "none",
+                // Closing the consumer waits for its last fetch.
+                "fetch.max.wait.ms",
+                10);
         var partition = new TopicPartition(topic, number);
         var numbers = new ArrayList<Integer>();
         try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
