@@ -67,6 +67,10 @@ class DamagedFilesIT {
             cluster.set("TAKHIN_RAFT_DATA_GROUPS", "1");
             // Readers meet the damage before the background check.
             cluster.set("TAKHIN_STORAGE_SCRUB_RATE", "0B");
+            cluster.set("TAKHIN_STORAGE_CLEANER_INTERVAL", "3s");
+            // Most partitions of the coordinators are empty, and each one is damaged and repaired four times.
+            cluster.set("TAKHIN_GROUPS_OFFSETS_PARTITIONS", "10");
+            cluster.set("TAKHIN_TRANSACTIONS_PARTITIONS", "10");
             cluster.startVoters(1, 2, 3);
             try (var compacted = new WrittenTopics(WrittenTopics.Type.COMPACTED, 37, cluster);
                     var plain = new WrittenTopics(WrittenTopics.Type.PLAIN, 37, cluster);
@@ -137,8 +141,11 @@ class DamagedFilesIT {
     private void awaitCompaction(WrittenTopics compacted) throws IOException {
         for (int node = 1; node <= 3; node++) {
             var logs = directories(node);
-            cluster.await("the compaction", () -> compacted.partitions().stream()
-                    .noneMatch(id -> Files.exists(logs.get(id.toString()).resolve("%020d.log".formatted(0)))));
+            cluster.await(
+                    "the compaction",
+                    () -> compacted.partitions().stream()
+                            .noneMatch(
+                                    id -> Files.exists(logs.get(id.toString()).resolve("%020d.log".formatted(0)))));
         }
     }
 
@@ -274,7 +281,8 @@ class DamagedFilesIT {
         }
         assertEquals(node, cluster.leader("data-0"));
         cluster.await(
-                "equal replicas", () -> cluster.call(node, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request())
+                "equal replicas",
+                () -> cluster.call(node, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request())
                         .identical());
         assertTrue(reasons(node).contains("replica-repaired"));
     }
