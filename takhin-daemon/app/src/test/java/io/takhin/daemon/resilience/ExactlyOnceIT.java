@@ -40,7 +40,11 @@ class ExactlyOnceIT {
     @Test
     @Timeout(value = 24, unit = TimeUnit.HOURS)
     void losesNothingAndRepeatsNothingWhileLeadersAreKilled() throws Exception {
-        try (var cluster = ProcessCluster.startWithLinks(directory, 3)) {
+        var settings = Map.of(
+                "TAKHIN_GROUPS_OFFSETS_PARTITIONS", "6",
+                "TAKHIN_TRANSACTIONS_PARTITIONS", "6",
+                "TAKHIN_GROUPS_HEARTBEAT_INTERVAL", "1s");
+        try (var cluster = ProcessCluster.startWithLinks(directory, 3, settings)) {
             // Given
             var done = new ArrayList<String>();
             for (var topic : List.of(IN, "classic", "consumer")) {
