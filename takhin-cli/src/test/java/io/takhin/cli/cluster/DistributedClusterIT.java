@@ -35,6 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class DistributedClusterIT {
 
+    /** Fewer than the default, because each one is saved, restored twice, recovered and moved. */
+    private static final String OFFSETS_PARTITIONS = "8";
+
     private static final int RECORDS = 2000;
     private static final List<String> NUMBERS =
             IntStream.range(0, RECORDS).mapToObj(String::valueOf).sorted().toList();
@@ -54,6 +57,7 @@ class DistributedClusterIT {
             var backup =
                     Files.createDirectory(directory.resolve("backup")).toUri().toString();
             daemons.environment(Map.of("TAKHIN_BACKUP_URL", backup, "TAKHIN_BACKUP_INTERVAL", "1s"));
+            daemons.set("TAKHIN_GROUPS_OFFSETS_PARTITIONS", OFFSETS_PARTITIONS);
             daemons.startVoters(directory, 1, 2, 3, 4);
 
             run(1, "topic", "create", "orders", "-p", "12");
@@ -122,7 +126,7 @@ class DistributedClusterIT {
             var newest = Pattern.compile("\"toMs\": (\\d+)").matcher(output(1, "backup", "list", backup, "-o", "json"));
             return newest.find() && Long.parseLong(newest.group(1)) > savedMs;
         });
-        daemons.environment(Map.of());
+        daemons.environment(Map.of("TAKHIN_GROUPS_OFFSETS_PARTITIONS", OFFSETS_PARTITIONS));
 
         // Then
         int id = 5;
