@@ -14,6 +14,7 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,7 @@ class RaftSnapshotIT {
             cluster.stop(away);
             int leader = cluster.leader(partition);
             var late = create(cluster, "late");
-            int written = 1 + writeUntilPurged(cluster, leader, partition);
+            int written = 1 + writeUntilPurged(cluster, leader, partition, 60);
 
             // When
             cluster.startNode(away);
@@ -76,10 +77,7 @@ class RaftSnapshotIT {
             var transfer = new LeaderTransfer.Request(String.valueOf(leader), false);
             var _ = cluster.node(former).admin().transfer(transfer, RaftCluster.AWAIT_TIMEOUT);
             assertEquals(leader, cluster.leader(partition));
-            for (int i = 0; RaftLogFiles.startsAtTheBeginning(cluster.directory(leader)); i++) {
-                assertTrue(i < 20_000, "the entries of earlier terms are not purged");
-                done(cluster.node(leader).append(partition, durable(batch("small"))));
-            }
+            writeUntilPurged(cluster, leader, partition, 0);
 
             // When
             cluster.startNode(away);
@@ -128,16 +126,17 @@ class RaftSnapshotIT {
                 .createTopic(new NewTopic(name, 1, 3, Map.of()), ChangeOptions.DEFAULT));
     }
 
-    /** Writes until the leader's Raft log no longer has its first entry; returns the number of records. */
-    private int writeUntilPurged(RaftCluster cluster, int leader, PartitionId partition) throws Exception {
+    /**
+     * Writes until the leader's Raft log no longer has its first entry; returns the number of records. Only the first
+     * records are large, because the purge takes the same time on any disk, and a fast one would fill the heap.
+     */
+    private int writeUntilPurged(RaftCluster cluster, int leader, PartitionId partition, int large) throws Exception {
+        long deadlineNs = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         int written = 0;
-        var value = "v".repeat(700_000);
         while (RaftLogFiles.startsAtTheBeginning(cluster.directory(leader))) {
-            assertTrue(written < 2000, "the Raft log is not purged");
-            for (int i = 0; i < 20; i++) {
-                done(cluster.node(leader).append(partition, durable(batch(value))));
-                written++;
-            }
+            assertTrue(System.nanoTime() - deadlineNs < 0, "the Raft log is not purged");
+            var value = written++ < large ? "v".repeat(700_000) : "small";
+            done(cluster.node(leader).append(partition, durable(batch(value))));
         }
         return written;
     }
