@@ -316,7 +316,7 @@ public final class ProcessCluster extends TestCluster implements AutoCloseable {
         return exit(id);
     }
 
-    /** Sends a signal that ends a node, and returns its exit code. */
+    /** Sends a terminating signal to a node, and returns the exit code of its process. */
     public int terminate(int id, String signal) throws IOException, InterruptedException {
         signal(id, signal);
         return exit(id);
