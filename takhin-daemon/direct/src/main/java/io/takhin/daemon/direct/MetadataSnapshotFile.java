@@ -1,5 +1,6 @@
 package io.takhin.daemon.direct;
 
+import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.JsonFormatException;
@@ -72,7 +73,8 @@ record MetadataSnapshotFile(Path path, long index) {
     /**
      * Reads the image.
      *
-     * @throws IOException if the file is damaged or can't be read
+     * @throws DamagedFileException if the file is damaged
+     * @throws IOException if the file has another format or can't be read
      */
     Snapshot read() throws IOException {
         var content = Files.readAllBytes(path);
@@ -83,7 +85,7 @@ record MetadataSnapshotFile(Path path, long index) {
                 throw new IOException(path + " has format " + header.format() + " and index " + header.index());
             }
             if (!header.crc32c().equals(checksum(index, content, headerBytes))) {
-                throw new IOException(path + " is damaged: the checksum does not match");
+                throw new DamagedFileException(path, "is damaged: the checksum does not match");
             }
             var events = new ArrayList<MetadataEvent>(header.events());
             for (int at = headerBytes; at < content.length; at = lineEnd(content, at) + 1) {
@@ -91,7 +93,7 @@ record MetadataSnapshotFile(Path path, long index) {
             }
             return new Snapshot(index, MetadataImage.EMPTY.with(events));
         } catch (JsonFormatException e) {
-            throw new IOException(path + " is not a valid snapshot: " + e.getMessage(), e);
+            throw new DamagedFileException(path, "is not a valid snapshot: " + e.getMessage());
         }
     }
 
@@ -105,7 +107,7 @@ record MetadataSnapshotFile(Path path, long index) {
                 return i;
             }
         }
-        throw new IOException(path + " is damaged: the last line is incomplete");
+        throw new DamagedFileException(path, "is damaged: the last line is incomplete");
     }
 
     private static String checksum(long index, byte[] content, int from) {

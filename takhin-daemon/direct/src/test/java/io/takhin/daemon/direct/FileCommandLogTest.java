@@ -264,6 +264,8 @@ class FileCommandLogTest {
             Files.write(snapshot, bad, StandardOpenOption.WRITE);
             assertThrows(IOException.class, this::open, "byte " + at);
         }
+        // The last change was outside the header. A start names the next step for this exception.
+        assertThrows(DamagedFileException.class, this::open);
         Files.delete(snapshot);
         assertTrue(assertThrows(IOException.class, this::open).getMessage().contains("lacks the snapshot"));
     }
