@@ -1,5 +1,8 @@
 package io.takhin.cli.shell;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.time.Duration;
+import java.time.Instant;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.cli.client.ProtectedClient;
@@ -26,5 +29,19 @@ class LiveNamesTest {
 
         // Then
         assertEquals(List.of("orders"), names);
+    }
+
+    @Test
+    void offersTheStartOfTheDayAsATime(@TempDir Path home) {
+        // Given
+        var globals = GlobalOptions.resolve(_ -> List.of(), Map.of("HOME", home.toString()));
+        Clients clients = selected -> new ProtectedClient(Replies.topics(), selected);
+
+        // When
+        var time = new LiveNames(() -> globals, clients).of(NameKind.TIME, "2").getFirst();
+
+        // Then
+        assertTrue(time.endsWith("T00:00:00Z"), time);
+        assertTrue(Duration.between(Instant.parse(time), Instant.now()).toHours() <= 24, time);
     }
 }
