@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,6 +46,18 @@ class LargestMessagesTest {
         assertFits(new ReplicaQuery.Hash(OFFSET, extents), ReplicaQuery.class);
         assertFits(
                 new ReplicaHashes.Hashes(OFFSET, Collections.nCopies(PARTITIONS, hashed)), ReplicaHashes.Hashes.class);
+    }
+
+    @Test
+    @Tag("long")
+    void theSizesOfSixtyThousandTopicsWithTheLongestNamesFit() {
+        // Given
+        var sizes = IntStream.range(0, 60_000)
+                .mapToObj(number -> "%0249d".formatted(number))
+                .collect(Collectors.toMap(name -> name, _ -> OFFSET));
+
+        // When, Then
+        assertFits(new ReplicaQuery.Sizes(sizes), ReplicaQuery.Sizes.class);
     }
 
     @ParameterizedTest
