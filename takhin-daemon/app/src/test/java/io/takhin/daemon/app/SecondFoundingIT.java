@@ -95,7 +95,7 @@ class SecondFoundingIT {
             // Then
             cluster.await("node 1 yields", () -> RemovedMark.isIn(cluster.data(1)));
             assertNotEquals(clusterId(cluster, 2), younger);
-            assertFalse(RemovedMark.isIn(cluster.data(2)));
+            assertKeeps(cluster, 2);
             assertTrue(refusal(cluster, 1).contains("set node.clusterId to " + younger));
 
             // When the operator chooses the younger cluster
@@ -127,7 +127,7 @@ class SecondFoundingIT {
             for (int id : cluster.ids()) {
                 assertTrue(refusal(cluster, id).contains("takhin node reset --force"));
             }
-            assertFalse(RemovedMark.isIn(cluster.data(4)));
+            assertKeeps(cluster, 4);
         }
     }
 
@@ -143,7 +143,7 @@ class SecondFoundingIT {
 
             // Then
             assertTrue(refusal(cluster, 1).contains("takhin node reset --force"));
-            assertFalse(RemovedMark.isIn(cluster.data(2)));
+            assertKeeps(cluster, 2);
         }
     }
 
@@ -277,6 +277,13 @@ class SecondFoundingIT {
 
     private static String clusterId(EmbeddedCluster cluster, int id) throws IOException {
         return NodeIdentity.of(cluster.data(id)).orElseThrow().clusterId();
+    }
+
+    /** The node with the only records has not yielded, and its health advises no reset. */
+    private static void assertKeeps(EmbeddedCluster cluster, int survivor) {
+        assertFalse(RemovedMark.isIn(cluster.data(survivor)));
+        var advice = localHealth(cluster, survivor);
+        assertFalse(advice.contains("node reset"), advice);
     }
 
     private static String localHealth(EmbeddedCluster cluster, int id) {
