@@ -22,6 +22,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
     private static final List<TestRun> ALL_CASES = List.of(
             run("FaultPointIT", "points=all"),
             run("LongLifeIT", "rounds=45"),
+            run("RecoverPartitionIT#plansAndRecoversMany*", "partitions=1000"),
             run("ClusterTlsIT#clientsSeeNoError*", "securing=all"),
             run("CompatibilityIT", "compatibility=full"));
 
