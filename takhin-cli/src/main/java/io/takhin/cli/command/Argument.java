@@ -45,7 +45,7 @@ public record Argument<T>(
                 words -> words.stream().map(reader).toList());
     }
 
-    /** Its form in the usage line. */
+    /** The argument as the usage line shows it. */
     public String usage() {
         var repeated = countMax > 1 ? label + "..." : label;
         return countMin == 0 ? "[" + repeated + "]" : repeated;

@@ -5,7 +5,7 @@ import java.io.IOException;
 /** A command. An instance is used on one thread, for one run or, with {@code --watch}, for several. */
 public interface Command {
 
-    /** Its description; constant. */
+    /** The description of the command, which never changes. */
     Description description();
 
     /**

@@ -98,7 +98,7 @@ public record Option<T>(
         return names.getLast();
     }
 
-    /** Its form in the help. */
+    /** The option as the help shows it. */
     public String usage() {
         var joined = String.join(", ", names);
         var indented = joined.startsWith("--") ? "    " + joined : joined;

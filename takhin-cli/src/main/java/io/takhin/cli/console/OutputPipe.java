@@ -31,7 +31,8 @@ public final class OutputPipe {
     private static final int SOCKET = 0xC000;
 
     /**
-     * Its {@code available} is FIONREAD, which works at both ends of a pipe. Closing it would close standard output.
+     * This stream's {@code available} calls FIONREAD, which works at both ends of a pipe. Closing the stream would
+     * close standard output.
      */
     private final FileInputStream content = new FileInputStream(FileDescriptor.out);
 

@@ -60,7 +60,7 @@ public record TopView(
 
             @Doc("The largest known lag of a topic, in ms.") long lagMs) {
 
-        /** One line. */
+        /** The mirror's name, state and lag in one line. */
         String text() {
             return name + " " + Values.name(state)
                     + (state.compareTo(MirrorStatus.State.CATCHING_UP) > 0

@@ -42,12 +42,12 @@ public record ContextLogin(Map<Key, String> settings) {
             this.help = help;
         }
 
-        /** Its name in the file of contexts. */
+        /** The name of this setting in the file of contexts. */
         public String inFile() {
             return inFile;
         }
 
-        /** Its option of {@code context add}. */
+        /** The option of {@code context add} for this setting. */
         public String option() {
             return option;
         }
@@ -57,7 +57,7 @@ public record ContextLogin(Map<Key, String> settings) {
             return label;
         }
 
-        /** Its line in the help. */
+        /** The help text of the option. */
         public String help() {
             return help;
         }

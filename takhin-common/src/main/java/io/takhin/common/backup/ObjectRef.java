@@ -31,7 +31,7 @@ public record ObjectRef(
         writer = writer.intern();
     }
 
-    /** Its key below the prefix of its partition. Objects with the same name have the same content. */
+    /** The object's key below the prefix of its partition. Objects with the same name have the same content. */
     public String name() {
         return String.format(
                 Locale.ROOT,

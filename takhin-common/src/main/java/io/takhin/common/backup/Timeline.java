@@ -16,7 +16,9 @@ import java.util.stream.Stream;
  */
 public record Timeline(String id, String origin, Set<String> writers, List<ManifestKey> manifests) {
 
-    /** Its restore points in the same order, including those whose chains have lost a manifest. */
+    /**
+     * The timeline's restore points in the order of the manifests, including those whose chains have lost a manifest.
+     */
     public List<ManifestKey> points() {
         return manifests.stream().filter(ManifestKey::complete).toList();
     }

@@ -42,7 +42,7 @@ public record WriterMarker(
         return ID.matcher(name).matches();
     }
 
-    /** A new id that sorts after all of these. */
+    /** A new writer id that sorts after all the given ids. */
     public static String idAfter(Collection<String> ids, RandomGenerator random) {
         int counter = ids.stream()
                 .mapToInt(id -> Integer.parseInt(id.substring(0, COUNTER_DIGITS)))

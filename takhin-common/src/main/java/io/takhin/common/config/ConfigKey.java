@@ -48,7 +48,7 @@ public record ConfigKey(String section, String name, Type type, Setting setting,
         return section + "." + name;
     }
 
-    /** Its environment variable. */
+    /** The environment variable that sets this key. */
     public String variable() {
         return variable(path());
     }
@@ -65,7 +65,7 @@ public record ConfigKey(String section, String name, Type type, Setting setting,
         return text.toString();
     }
 
-    /** Its default, which may differ with {@code --dev}. */
+    /** The key's default value, which may differ with {@code --dev}. */
     public String defaultValue(boolean dev) {
         return dev && !setting.dev().isEmpty() ? setting.dev() : setting.value();
     }

@@ -16,6 +16,6 @@ public @interface Limit {
     /** What happens at the limit. */
     String value();
 
-    /** What a constant limits; a key has its {@link io.takhin.common.json.Doc} for that. */
+    /** What a constant limits. A configuration key is described by its {@link io.takhin.common.json.Doc} instead. */
     String of() default "";
 }

@@ -46,12 +46,12 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
             accessor.setAccessible(true);
         }
 
-        /** Its name in JSON. */
+        /** The component's name in JSON. */
         public String name() {
             return name;
         }
 
-        /** Its type with arguments. */
+        /** The component's type, with its type arguments. */
         public Type type() {
             return type;
         }
@@ -66,12 +66,12 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
             return known;
         }
 
-        /** Its documentation, may be empty. */
+        /** The component's documentation, which may be empty. */
         public String doc() {
             return RecordShape.doc(declaration);
         }
 
-        /** Its value in a record. */
+        /** The component's value in a record. */
         public @Nullable Object of(Object record) {
             try {
                 return accessor.invoke(record);

@@ -41,7 +41,7 @@ public enum Codec {
         this.id = id;
     }
 
-    /** Its number in the attributes of a batch. */
+    /** The codec's number in the attributes of a batch. */
     int id() {
         return id;
     }

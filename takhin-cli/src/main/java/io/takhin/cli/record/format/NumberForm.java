@@ -53,7 +53,7 @@ public enum NumberForm {
         this.radix = radix;
     }
 
-    /** Its size in bytes, 0 if it depends on the number. */
+    /** The size of an encoded number in bytes; 0 if the size depends on the number. */
     public int width() {
         return width;
     }
@@ -68,7 +68,7 @@ public enum NumberForm {
         return number >> (bits - 1) == number >> (Long.SIZE - 1);
     }
 
-    /** Its kind. */
+    /** The kind of encoding. */
     public Radix radix() {
         return radix;
     }

@@ -273,7 +273,7 @@ public enum Problem {
         return RecordShape.enumConstant(Problem.class, code);
     }
 
-    /** Its word for scripts, such as {@code storage-full}. */
+    /** The problem's code for scripts, such as {@code storage-full}. */
     public String code() {
         return RecordShape.enumName(this);
     }

@@ -17,12 +17,12 @@ public final class NodeList {
 
     /** Roles of nodes. */
     public enum Role {
-        /** Votes. */
+        /** A member that votes. */
         VOTER,
 
-        /** Replicates without a vote. */
+        /** A member that replicates without a vote. */
         LEARNER,
-        /** Catches up before it becomes a voter. */
+        /** A node that catches up before it becomes a voter. */
         JOINING
     }
 

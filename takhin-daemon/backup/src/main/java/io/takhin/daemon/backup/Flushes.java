@@ -91,7 +91,7 @@ final class Flushes {
      * Waits until a restore point has the records of a request, and is not suspected to be damaged.
      *
      * @param newest the newest restore point, which may have them already; empty while it may be damaged
-     * @param failure why waiting is futile
+     * @param failure why the backup is failing, if it is; the wait is then short
      * @throws IOException if this node has ceased to write the backup
      */
     BackupRequest.Flushed flush(

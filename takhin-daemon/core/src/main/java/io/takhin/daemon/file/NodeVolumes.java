@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The file systems of a node: that of its data directory, and those of its Raft log and its partition logs, which may
- * be others.
+ * The file systems of a node. The Raft log and the partition logs may each be on another file system than the data
+ * directory.
  */
 public final class NodeVolumes {
 

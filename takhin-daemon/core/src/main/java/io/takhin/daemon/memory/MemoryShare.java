@@ -62,7 +62,7 @@ public enum MemoryShare {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Its percentage of the heap, on a node with or without TLS and mirrors. */
+    /** This share's percentage of the heap, on a node with or without TLS and mirrors. */
     public int percent(boolean tls, boolean mirrors) {
         int own = tls ? percentWithTls : percent;
         return switch (this) {

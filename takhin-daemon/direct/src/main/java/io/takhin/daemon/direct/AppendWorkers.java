@@ -109,7 +109,7 @@ final class AppendWorkers {
         runOnAll(AppendTask.Barrier::new);
     }
 
-    /** Applies a command on every worker, and waits for that. */
+    /** Applies a command on every worker, and waits until all workers have applied it. */
     void apply(DataCommand command) {
         runOnAll(applied -> new AppendTask.Command(command, applied));
     }

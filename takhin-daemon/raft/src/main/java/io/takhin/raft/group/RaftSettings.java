@@ -30,9 +30,9 @@ public final class RaftSettings {
     private static final Duration STEP_DOWN_MARGIN = Duration.ofMillis(300);
 
     /**
-     * How long a linearizable read waits at most for this replica to apply the read index. Callers have shorter
-     * timeouts, except a starting node: with Ratis's 10 s it would ask for a newer index again and again, and under
-     * load chase the leader.
+     * How long a linearizable read waits at most for this replica to apply the read index. Only a starting node waits
+     * this long. With Ratis's default of 10 s, that node would request a newer read index again and again, and under
+     * load never reach one.
      */
     public static final Duration READ_TIMEOUT = Duration.ofMinutes(2);
 

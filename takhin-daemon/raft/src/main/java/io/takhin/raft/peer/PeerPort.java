@@ -125,7 +125,7 @@ public final class PeerPort implements AutoCloseable {
             return;
         }
         if (closed || !current.equals(service)) {
-            // Its peer would keep sending requests to a closed server, or to a former gate.
+            // Otherwise the peer would keep sending requests to a closed server, or to a former gate.
             current.sessions().remove(session);
             session.close();
             return;

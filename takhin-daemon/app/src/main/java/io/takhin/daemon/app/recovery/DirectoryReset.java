@@ -183,7 +183,7 @@ public final class DirectoryReset {
         }
     }
 
-    /** Whether the node ever belonged to a cluster. A node that is waiting to be added has only the other files. */
+    /** Whether the node ever belonged to a cluster. Until then it has only the files in {@link #BEFORE_JOINING}. */
     private static boolean hasData(List<Path> content) {
         return content.stream().map(DirectoryReset::name).anyMatch(name -> !BEFORE_JOINING.contains(name));
     }

@@ -82,7 +82,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         this.leaderWait = new LeaderWait(nodeId(), () -> leadership().leader(), time());
     }
 
-    /** Its number in the cluster, from 0; topics refer to their groups by it. */
+    /** The data group's number in the cluster, from 0. Topics refer to their data groups by these numbers. */
     public int number() {
         return machine().image().group();
     }

@@ -61,7 +61,7 @@ public final class ReplicaHosting {
     /** Whether the Raft logs of removed replicas may still be on disk. */
     private boolean hasRemoved = true;
 
-    /** What the node has carried out, see {@link #placed}. */
+    /** The versions of the placements that this node has carried out, see {@link #placed}. */
     private volatile Map<String, Long> placed = Map.of();
 
     /** The replicas of a node. */

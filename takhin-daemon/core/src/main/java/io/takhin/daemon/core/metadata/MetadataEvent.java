@@ -42,7 +42,7 @@ public sealed interface MetadataEvent {
     /** The topic's replication factor was changed; its replicas may follow later. */
     record ReplicationFactorChanged(TopicId id, int replicationFactor) implements MetadataEvent {}
 
-    /** The topic's own configs were replaced by these. */
+    /** The topic's own configs were replaced by {@code configs}. */
     record ConfigsReplaced(TopicId id, Map<String, String> configs) implements MetadataEvent {}
 
     /** A mirrored topic has become an ordinary one. */

@@ -120,7 +120,7 @@ public record TopicState(
         return groups.size();
     }
 
-    /** Its partitions, by number. */
+    /** The topic's partitions, ordered by number. */
     public Stream<PartitionId> partitions() {
         return IntStream.range(0, groups.size()).mapToObj(this::partition);
     }

@@ -3,7 +3,10 @@ package io.takhin.daemon.port.log;
 import io.takhin.common.record.Expirations;
 import java.io.IOException;
 
-/** A log can't continue with another replica's batches, see {@link Expirations}. It has to copy all of them. */
+/**
+ * Thrown if a log can't continue with another replica's batches, see {@link Expirations}. The log has to copy all
+ * records of that replica.
+ */
 public final class MissedDeletionsException extends IOException {
 
     private static final long serialVersionUID = 1;

@@ -43,7 +43,7 @@ public enum OfflineCause {
         return message.endsWith("No space left on device") || message.endsWith("Disk quota exceeded");
     }
 
-    /** Its name in metrics, such as {@code disk-full}. */
+    /** The name of the cause in metrics, such as {@code disk-full}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

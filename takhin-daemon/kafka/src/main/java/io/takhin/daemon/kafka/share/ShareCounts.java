@@ -11,19 +11,19 @@ public final class ShareCounts {
 
     /** What can happen to a record. */
     public enum Event {
-        /** It was locked for a member, for the first time or again. */
+        /** The record was locked for a member, for the first time or again. */
         DELIVERED,
         ACCEPTED,
         RELEASED,
         REJECTED,
         RENEWED,
-        /** Its lock expired. */
+        /** The record's lock expired. */
         EXPIRED,
-        /** It was written to a dead-letter topic. */
+        /** The record was written to a dead-letter topic. */
         DEAD_LETTERED,
         /**
-         * Its delivery has ended without success, but the dead-letter topic is not usable, or its key and value were
-         * too large to copy.
+         * The record's delivery has ended without success, but the dead-letter topic is not usable, or its key and
+         * value were too large to copy.
          */
         DEAD_LETTER_FAILED
     }

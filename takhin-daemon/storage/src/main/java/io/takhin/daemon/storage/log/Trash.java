@@ -285,7 +285,7 @@ public final class Trash {
         return "%.100s".formatted(victim.getFileName());
     }
 
-    /** Only its directory shows the partition of a segment. */
+    /** A segment's file name does not show its partition, so the name in the trash begins with the directory's name. */
     private static String keptName(Path victim) {
         return victim.toString().endsWith(".log") && Files.isRegularFile(victim)
                 ? shortName(Objects.requireNonNull(victim.getParent())) + "_" + shortName(victim)
