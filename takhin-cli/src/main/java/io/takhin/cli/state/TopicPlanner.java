@@ -154,10 +154,15 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
         compare(wanted, known, "the defaults")
                 .ifPresent(edit -> plan.add(
                         new Change(Action.ALTER, Kind.DEFAULTS, "topics", edit.detail()),
-                        dryRun -> client.call(
-                                AdminMethods.TOPIC_SET_DEFAULTS,
-                                new TopicSetDefaults.Request(edit.set(), edit.remove(), dryRun),
-                                timeout)));
+                        setDefaults(edit)));
+    }
+
+    private Consumer<Boolean> setDefaults(ConfigEdit edit) {
+        return dryRun -> {
+            var request = new TopicSetDefaults.Request(edit.set(), edit.remove(), dryRun);
+            var reply = client.call(AdminMethods.TOPIC_SET_DEFAULTS, request, timeout);
+            Optional.ofNullable(reply.warning()).ifPresent(warn);
+        };
     }
 
     private void changeConfigs(

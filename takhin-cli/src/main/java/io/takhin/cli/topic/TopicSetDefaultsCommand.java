@@ -1,5 +1,6 @@
 package io.takhin.cli.topic;
 
+import java.util.Optional;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
@@ -49,7 +50,9 @@ public record TopicSetDefaultsCommand(Clients clients) implements Command {
         var remove = invocation.get(REMOVE);
         var set = TopicAlterCommand.settings(invocation.get(SET), remove);
         var request = new TopicSetDefaults.Request(set, remove, invocation.get(DryRun.OPTION));
-        invocation.print(VIEW, clients.call(invocation, AdminMethods.TOPIC_SET_DEFAULTS, request));
+        var reply = clients.call(invocation, AdminMethods.TOPIC_SET_DEFAULTS, request);
+        Optional.ofNullable(reply.warning()).ifPresent(invocation::warn);
+        invocation.print(VIEW, reply);
     }
 
     private static List<Block> layout(TopicSetDefaults.Reply reply, boolean wide) {

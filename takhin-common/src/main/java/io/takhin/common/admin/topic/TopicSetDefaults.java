@@ -1,5 +1,6 @@
 package io.takhin.common.admin.topic;
 
+import org.jspecify.annotations.Nullable;
 import io.takhin.common.admin.ChangeReport;
 import io.takhin.common.json.Doc;
 import java.util.List;
@@ -22,6 +23,11 @@ public final class TopicSetDefaults {
     public record Reply(
             @Doc("changed or unchanged.") Change change,
             @Doc("Whether this was a dry run.") boolean dryRun,
-            @Doc("The changed defaults, by name.") List<TopicAlter.Difference> configs)
+            @Doc("The changed defaults, by name.") List<TopicAlter.Difference> configs,
+
+            @Doc("Says so if the retention was changed although the continuous backup could not store the last"
+                    + " records.")
+            @Nullable
+            String warning)
             implements ChangeReport.WithKind {}
 }

@@ -48,8 +48,8 @@ final class GuardedBackend extends ForwardingBackend {
     private final AppendPauses pauses;
     private final Set<Changed> unstored = ConcurrentHashMap.newKeySet();
 
-    /** What a change applies to: a partition of a topic, or -1 for the topic. */
-    private record Changed(TopicId topic, int partition) {}
+    /** What a change applies to: a partition of a topic, or -1 for the topic. The topic is null for the defaults. */
+    private record Changed(@Nullable TopicId topic, int partition) {}
 
     /**
      * Wraps a backend.
@@ -116,16 +116,12 @@ final class GuardedBackend extends ForwardingBackend {
     }
 
     @Override
-    public boolean wasChangedWithoutRestorePoint(TopicId topic, int partition) {
+    public boolean wasChangedWithoutRestorePoint(@Nullable TopicId topic, int partition) {
         return unstored.contains(new Changed(topic, partition));
     }
 
     private void remember(BackupRequest.Flush request, boolean stored) {
-        var topic = request.topic();
-        if (topic == null) {
-            return;
-        }
-        var changed = new Changed(topic, request.partition());
+        var changed = new Changed(request.topic(), request.partition());
         if (stored) {
             unstored.remove(changed);
         } else if (unstored.add(changed)) {
@@ -165,6 +161,9 @@ final class GuardedBackend extends ForwardingBackend {
             String node, ConfigChange change, ChangeOptions options) {
         var request = Optional.of(BackupRequest.Flush.ofAllTopics("before changing the default retention", 0))
                 .filter(_ -> changesRetention(change));
+        if (request.isEmpty() && !options.dryRun()) {
+            unstored.remove(new Changed(null, -1));
+        }
         return after(request, options, rest -> backend.alterNodeConfigs(node, change, rest));
     }
 

@@ -1,5 +1,6 @@
 package io.takhin.daemon.backup;
 
+import io.takhin.daemon.core.metadata.ClusterControl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -63,6 +64,13 @@ class GuardedBackendTest {
             // Then
             assertEquals(
                     !stored && config.equals("retention.ms"), backend.wasChangedWithoutRestorePoint(topic.id(), -1));
+
+            // When
+            var change = new ConfigChange(Map.of("log." + config, "1000"), List.of());
+            backend.alterNodeConfigs(ClusterControl.ALL_NODES, change, ChangeOptions.DEFAULT).join();
+
+            // Then
+            assertEquals(!stored && config.equals("retention.ms"), backend.wasChangedWithoutRestorePoint(null, -1));
         }
 
         // When

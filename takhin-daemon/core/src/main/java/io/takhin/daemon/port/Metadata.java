@@ -101,9 +101,10 @@ public interface Metadata extends ClusterState {
      * Whether this node has let the last deletion, trim or change of retention proceed although the continuous backup
      * had not stored a restore point for it. False without a continuous backup, and some minutes after the change.
      *
+     * @param topic null for a change of the default retention
      * @param partition the partition of a trim; -1 for the other changes
      */
-    default boolean wasChangedWithoutRestorePoint(TopicId topic, int partition) {
+    default boolean wasChangedWithoutRestorePoint(@Nullable TopicId topic, int partition) {
         return false;
     }
 

@@ -36,8 +36,12 @@ public record TopicDefaultsHandlers(Backend backend, TopicConfigRules rules) {
         var change = brokerChange(request);
         call.change(backend.alterNodeConfigs(ClusterControl.ALL_NODES, change, call.options(request.dryRun())));
         var differences = TopicChangeHandlers.differences(before, after);
+        var warning = !request.dryRun() && !differences.isEmpty() && backend.wasChangedWithoutRestorePoint(null, -1)
+                ? "no restore point was stored before the change of the default retention, so the backup may lack the"
+                        + " newest records; see takhin backup status"
+                : null;
         return new TopicSetDefaults.Reply(
-                differences.isEmpty() ? Change.UNCHANGED : Change.CHANGED, request.dryRun(), differences);
+                differences.isEmpty() ? Change.UNCHANGED : Change.CHANGED, request.dryRun(), differences, warning);
     }
 
     private Map<String, String> current(Call call) {
