@@ -24,6 +24,8 @@ final class AnyIssuer implements X509TrustManager {
     /** RFC 5280 §4.2.1.3. */
     private static final int DIGITAL_SIGNATURE = 0;
 
+    private static final int KEY_CERT_SIGN = 5;
+
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
         var own = chain[0];
@@ -75,7 +77,15 @@ final class AnyIssuer implements X509TrustManager {
         return purposes == null || purposes.contains(SERVER_AUTH);
     }
 
+    /** The JDK does not check the last certificate of a chain, which is usually an intermediate CA. */
     private static void checkIntermediate(X509Certificate certificate) throws CertificateException {
+        var usage = certificate.getKeyUsage();
+        if (certificate.getBasicConstraints() < 0
+                || !isForServers(certificate)
+                || (usage != null && !usage[KEY_CERT_SIGN])) {
+            throw new CertificateException(
+                    certificate.getSubjectX500Principal() + " in its chain is not a CA for servers");
+        }
         try {
             certificate.checkValidity();
         } catch (CertificateException e) {

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DERNull;
@@ -54,8 +53,10 @@ class AnyIssuerTest {
     }
 
     @Test
-    void refusesAnIntermediateWithAnotherKey() throws Exception {
+    void refusesAnIntermediateWithAnotherKeyOrPurpose() throws Exception {
         var own = certificate("node", "ca", 1);
+        var forClients = certificate("ca", "root", 1, purpose(KeyPurposeId.id_kp_clientAuth));
+        assertEquals("CN=ca in its chain is not a CA for servers", refusal(own, forClients));
         keys.remove("ca");
 
         var reason = refusal(own, certificate("ca", "root", 1));
@@ -81,10 +82,10 @@ class AnyIssuerTest {
         var own = certificate("node", "ca", 1);
         var noSigning = Extension.create(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
         var unknown = Extension.create(new ASN1ObjectIdentifier("1.2.3.4"), true, DERNull.INSTANCE);
-        for (var extension : List.of(noSigning, unknown)) {
-            var reason = refusal(own, certificate("ca", "root", 1, extension), certificate("root", "root", 1));
-            assertTrue(reason.startsWith("its chain is not valid"), reason);
-        }
+        assertEquals(
+                "CN=ca in its chain is not a CA for servers", refusal(own, certificate("ca", "root", 1, noSigning)));
+        var reason = refusal(own, certificate("ca", "root", 1, unknown), certificate("root", "root", 1));
+        assertTrue(reason.startsWith("its chain is not valid"), reason);
     }
 
     private static String refusal(X509Certificate... chain) {
