@@ -1,5 +1,6 @@
 package io.takhin.cli.record.consume;
 
+import io.takhin.common.admin.client.AdminClient;
 import io.takhin.cli.client.Logins;
 import io.takhin.cli.client.ProtectedClient;
 import io.takhin.cli.command.Clients;
@@ -129,16 +130,17 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
                 ShareGroupConsumption.warnOfRest(invocation, clients.call(invocation, AdminMethods.GROUP_LAG, lag));
             }
         } else {
-            ConsumerGroupConsumption.run(invocation, membership, writer, this::topicId);
+            // One client for all lookups remembers which node answers.
+            try (var client = clients.open(invocation.globals())) {
+                ConsumerGroupConsumption.run(invocation, membership, writer, topic -> topicId(client, topic));
+            }
         }
     }
 
-    private String topicId(String topic) {
+    private static String topicId(AdminClient client, String topic) {
         // The member polls no records meanwhile, so the timeout is short.
-        try (var client = clients.open(invocation.globals())) {
-            return client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), Duration.ofSeconds(2))
-                    .id();
-        }
+        return client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), Duration.ofSeconds(2))
+                .id();
     }
 
     private void requireSupportedOptions() {

@@ -108,7 +108,7 @@ public final class ConsumerGroupConsumption {
         var limit = new TimeLimit(request);
         RecordOutput.warnOfSocket(invocation, request);
         var recreated =
-                new RecreatedTopics(request.group(), request.topics(), topicIds, invocation::warn, System.nanoTime());
+                new RecreatedTopics(request.group(), request.topics(), topicIds, invocation::warn, System::nanoTime);
 
         try (var consumer = new KafkaConsumer<>(
                 KafkaClients.consumerConfigs(request), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -196,7 +196,7 @@ public final class ConsumerGroupConsumption {
             }
             var records = consumer.poll(POLL);
             write(consumer, records, startNs);
-            recreated.checkIfDue(System.nanoTime());
+            recreated.checkIfDue();
             if (!records.isEmpty()) {
                 lastNs = clock.getAsLong();
             }

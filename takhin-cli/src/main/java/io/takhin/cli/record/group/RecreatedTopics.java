@@ -1,5 +1,6 @@
 package io.takhin.cli.record.group;
 
+import java.util.function.LongSupplier;
 import io.takhin.common.error.TakhinException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ final class RecreatedTopics {
     private final Iterable<String> topics;
     private final UnaryOperator<String> currentId;
     private final Consumer<String> warn;
+    private final LongSupplier clockNs;
     private final Map<String, String> ids = new HashMap<>();
     private long checkedNs;
 
@@ -26,19 +28,18 @@ final class RecreatedTopics {
      * Records the ids of the topics. {@code currentId} throws {@link TakhinException} if it can't find a topic's id.
      */
     RecreatedTopics(
-            String group, Iterable<String> topics, UnaryOperator<String> currentId, Consumer<String> warn, long nowNs) {
+            String group, Iterable<String> topics, UnaryOperator<String> currentId, Consumer<String> warn, LongSupplier clockNs) {
         this.group = group;
         this.topics = topics;
         this.currentId = currentId;
         this.warn = warn;
-        this.checkedNs = nowNs;
+        this.clockNs = clockNs;
         check();
     }
 
-    /** Checks the topics unless they were checked within the last seconds. */
-    void checkIfDue(long nowNs) {
-        if (nowNs - checkedNs >= INTERVAL_NS) {
-            checkedNs = nowNs;
+    /** Checks the topics unless a check has ended within the last seconds, so slow checks leave time for polls. */
+    void checkIfDue() {
+        if (clockNs.getAsLong() - checkedNs >= INTERVAL_NS) {
             check();
         }
     }
@@ -58,5 +59,6 @@ final class RecreatedTopics {
                 // The topic is missing or no node answers. The next check compares with the last known id.
             }
         }
+        checkedNs = clockNs.getAsLong();
     }
 }

@@ -17,8 +17,10 @@ class RecreatedTopicsTest {
 
     private final Map<String, String> ids = new HashMap<>(Map.of("orders", "first"));
     private final List<String> warnings = new ArrayList<>();
+    private long nowNs;
+    private long lookupNs;
     private final RecreatedTopics topics =
-            new RecreatedTopics("billing", List.of("orders", "later"), this::idOf, warnings::add, 0);
+            new RecreatedTopics("billing", List.of("orders", "later"), this::idOf, warnings::add, () -> nowNs);
 
     @Test
     void warnsOnceOfATopicThatWasCreatedAgain() {
@@ -28,7 +30,8 @@ class RecreatedTopicsTest {
         ids.put("orders", "second");
 
         // When
-        topics.checkIfDue(TimeUnit.SECONDS.toNanos(5));
+        nowNs += TimeUnit.SECONDS.toNanos(5);
+        topics.checkIfDue();
         var whenDue = List.copyOf(warnings);
         topics.check();
 
@@ -48,7 +51,23 @@ class RecreatedTopicsTest {
         assertEquals(List.of(), warnings);
     }
 
+    @Test
+    void leavesTimeForPollsAfterASlowCheck() {
+        // Given
+        lookupNs = TimeUnit.SECONDS.toNanos(3);
+        nowNs += TimeUnit.SECONDS.toNanos(5);
+        topics.checkIfDue();
+        long checkedNs = nowNs;
+
+        // When
+        topics.checkIfDue();
+
+        // Then
+        assertEquals(checkedNs, nowNs);
+    }
+
     private String idOf(String topic) {
+        nowNs += lookupNs;
         return Optional.ofNullable(ids.get(topic)).orElseThrow(() -> TakhinException.of(ErrorCode.NOT_FOUND, topic));
     }
 }
