@@ -6,7 +6,7 @@ final class Intro {
     static final String ADMIN_API = """
         # The admin API
 
-        Generated from the types in `io.takhin.common.admin`; to regenerate it: `mvn -pl takhin-common test -Dtest=ReferencesTest -Dtakhin.references=write`
+        Generated from the types in `io.takhin.common.admin`; to regenerate it: `mvn -pl takhin-common -am test -Dtest=ReferencesTest -Dtakhin.references=write`
 
         JSON over HTTP/1.1, on `admin.listen` (default `127.0.0.1:7070`). Every method expects its request as the body of a `POST`
         and returns the reply with status 200, or an [error](#errors) with another status. Read-only methods also answer `GET`.
@@ -60,7 +60,7 @@ final class Intro {
     static final String CONFIGURATION = """
         # Configuration
 
-        Generated from `io.takhin.common.config`; to regenerate it: `mvn -pl takhin-common test -Dtest=ReferencesTest -Dtakhin.references=write`
+        Generated from `io.takhin.common.config`; to regenerate it: `mvn -pl takhin-common -am test -Dtest=ReferencesTest -Dtakhin.references=write`
 
         `takhin serve --config FILE` reads YAML. All keys are optional; some defaults differ with `--dev`. Environment variables
         override the file, and flags override both. All problems are reported at once, including unknown
