@@ -35,8 +35,7 @@ public record TopicId(long mostSignificantBits, long leastSignificantBits) imple
     }
 
     // The generated methods of a record use method handles, which the C1 compiler does not inline; ids are looked up
-    // for every
-    // record.
+    // for every record.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof TopicId(var most, var least)
