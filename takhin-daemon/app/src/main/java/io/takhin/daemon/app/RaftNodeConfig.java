@@ -1,7 +1,6 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
-import io.takhin.common.config.RaftConfig;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.net.NodeTls;
@@ -25,23 +24,7 @@ record RaftNodeConfig(Configuration configuration) {
 
     /** Whether the node belongs to a cluster: according to the configuration, or to its directory. */
     static boolean isWanted(Configuration configuration, Path data) throws IOException {
-        return NodeIdentity.of(data).isPresent()
-                || (isConfigured(configuration) && !isToConvert(configuration.raft(), data));
-    }
-
-    /**
-     * Whether the directory is that of a standalone node, which must be converted first. Packages configure a single
-     * initial voter; it applies to new directories only, so that upgrading a package changes nothing.
-     */
-    private static boolean isToConvert(RaftConfig raft, Path data) {
-        boolean stays = !raft.enabled() && raft.initialVoters().size() == 1 && StandaloneFiles.hasMetadata(data);
-        if (stays) {
-            LOG.atWarn()
-                    .addKeyValue("directory", data)
-                    .log("The node runs standalone because its data directory has no Raft logs; to add voters,"
-                            + " stop it and run takhin init --convert");
-        }
-        return stays;
+        return NodeIdentity.of(data).isPresent() || isConfigured(configuration);
     }
 
     /** Whether the configuration is for a node of a cluster. */
@@ -118,7 +101,8 @@ record RaftNodeConfig(Configuration configuration) {
     private static void refuseStandaloneDirectory(Path data) {
         if (StandaloneFiles.hasMetadata(data)) {
             throw TakhinException.of(ErrorCode.CONFLICT, data + " has topics of a standalone node")
-                    .withHint("convert it with: takhin init --convert; or start it without --raft and raft.enabled");
+                    .withHint("convert it with: takhin init --convert --data-dir " + data
+                            + "; or start it without --raft, --initial-voters and raft.enabled");
         }
     }
 

@@ -1,5 +1,10 @@
 package io.takhin.daemon.app;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import io.takhin.common.net.NodeTls;
+import io.takhin.common.error.TakhinException;
+import io.takhin.common.config.ConfigSources;
+import io.takhin.common.config.ConfigLoader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -133,11 +138,18 @@ class ConversionIT {
 
         // When
         assertEquals(InitMain.KILLED, convert(data, raft, "SNAPSHOTS_WRITTEN"));
-        // Then it is as before, also with the configuration that packages install.
-        try (var daemon = ProcessCluster.startSingle(data, Map.of("TAKHIN_RAFT_INITIAL_VOTERS", "1@" + raft))) {
+        // Then it is as before.
+        try (var daemon = ProcessCluster.startSingle(data)) {
             assertFalse(consensus(daemon));
             assertEquals(before, seen(daemon));
         }
+
+        // Then the configuration that packages install is refused, with the way to a cluster.
+        var packaged = ConfigLoader.load(new ConfigSources(null, true, Map.of("--initial-voters", "1@" + raft), Map.of()))
+                .configuration();
+        assertTrue(RaftNodeConfig.isWanted(packaged, data));
+        var refusal = assertThrows(TakhinException.class, () -> new RaftNodeConfig(packaged).options(data, NodeTls.NONE));
+        assertTrue(String.valueOf(refusal.error().hint()).contains("takhin init --convert --data-dir " + data));
 
         // When
         assertEquals(InitMain.KILLED, convert(data, raft, "RAFT_LOGS_WRITTEN"));
