@@ -41,8 +41,8 @@
          pay off. In integration tests it would take CPU time from the daemons. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <it.jit>-XX:TieredStopAtLevel=1</it.jit>
-    <!-- In most modules javac runs for seconds, too short for the optimizing compiler. -->
-    <javac.jit>-XX:TieredStopAtLevel=1</javac.jit>
+    <!-- The program that the build starts: the toolchain's, unless the profile jdk-25 names Maven's own. -->
+    <build.java>java</build.java>
     <!-- Whether the daemon's tests make an AOT cache before the first node starts. -->
     <takhin.startCache>false</takhin.startCache>
     <!-- Seconds after which the integration tests of a module are killed. -->
@@ -875,8 +875,8 @@
             </goals>
             <configuration>
               <version>[25,26)</version>
-              <!-- Also where Maven itself runs on a JDK 25: what the build starts would else be the java on the PATH. -->
-              <useJdk>Never</useJdk>
+              <!-- If Maven itself runs on a JDK 25, as with ./mvnw, all modules share its warm compiler. -->
+              <useJdk>IfMatch</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -940,6 +940,15 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>jdk-25</id>
+      <activation>
+        <jdk>[25,26)</jdk>
+      </activation>
+      <properties>
+        <build.java>${java.home}/bin/java</build.java>
+      </properties>
+    </profile>
     <profile>
       <id>long</id>
       <properties>
@@ -1093,7 +1102,8 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- NullAway reads type annotations of compiled classes. -->
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-J${javac.jit}</arg>
+                <!-- For the toolchain's javac, which runs for seconds. .mvn/jvm.config has the options for the javac in Maven. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseParallelGC</arg>
                 <arg>-J-Xms512m</arg>
                 <!-- Error Prone works inside javac. -->

@@ -59,7 +59,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${build.java}</executable>
                   <arguments>
                     <argument>-XX:+UseSerialGC</argument>
                     <argument>-XX:TieredStopAtLevel=1</argument>
