@@ -47,8 +47,10 @@
     <takhin.startCache>false</takhin.startCache>
     <!-- Seconds after which the integration tests of a module are killed. -->
     <it.timeout>4200</it.timeout>
+    <!-- Where tests keep the directories of their nodes. -->
+    <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
     <!-- Each test JVM: what the libraries need of the JDK (shared with the launcher) and a bounded heap. -->
-    <test.jvm>"@${root.dir}/packaging/jvm/access.jvm" -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -XX:ReservedCodeCacheSize=240m</test.jvm>
+    <test.jvm>"@${root.dir}/packaging/jvm/access.jvm" "-Djava.io.tmpdir=${test.tmpdir}" -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -XX:ReservedCodeCacheSize=240m</test.jvm>
 
     <version.archunit>1.5.0</version.archunit>
     <version.avro>1.12.1</version.avro>
