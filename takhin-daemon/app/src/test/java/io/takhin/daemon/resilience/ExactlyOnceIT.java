@@ -16,21 +16,20 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An idempotent producer feeds two applications that consume, transform and produce with transactions, one for each
  * group protocol, while leaders are killed. A seed fixes the kills; {@code -Dtakhin.seed} and {@code -Dtakhin.faults}
- * ask for others and for more.
+ * ask for others and for more. {@code -Dtakhin.linger} is the linger.ms of the idempotent producer.
  */
 @Tag("long")
-@ExtendWith(OneAtATime.class)
 class ExactlyOnceIT {
 
     private static final long SEED = Long.getLong("takhin.seed", 1);
     private static final int KILLS = Integer.getInteger("takhin.faults", 1);
+    private static final int LINGER_MS = Integer.getInteger("takhin.linger", 100);
     private static final int PARTITIONS = 3;
     private static final String IN = "in";
 
@@ -52,7 +51,8 @@ class ExactlyOnceIT {
             }
             try (var classic = new FollowingReader("classic", PARTITIONS, cluster.bootstrap(), true);
                     var consumer = new FollowingReader("consumer", PARTITIONS, cluster.bootstrap(), true)) {
-                var feeder = new NumberedProducer("feeder", IN, PARTITIONS, cluster.bootstrap());
+                var feeder = new NumberedProducer(
+                        "feeder", IN, PARTITIONS, cluster.bootstrap(), Map.of("linger.ms", LINGER_MS));
                 var first = new Transformer(IN, "classic", cluster.bootstrap(), "classic");
                 var second = new Transformer(IN, "consumer", cluster.bootstrap(), "consumer");
                 progress(List.of(first, second), done);

@@ -51,7 +51,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             run("GrowAndShrinkIT"),
             simulation("BackupSimulationTest#everyRestorePoint*", "seeds=50"),
             simulation("RecoveredBackupTest#namesExactly*", "seeds=200"),
-            run("ExactlyOnceIT", "faults=4"),
+            run("ExactlyOnceIT", "faults=4", "linger=20"),
             simulation("ShareSimulationTest#*InRandomHistories", "seeds=500"),
             run("CrashIT", "faults=10"),
             run("MovingNodesIT"),
