@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three members of a share group accept records during faults. No record is lost, and none is delivered after its
  * acceptance was confirmed. {@code -Dtakhin.seed} and {@code -Dtakhin.faults} choose other faults, and more.
+ * {@code -Dtakhin.linger} is the linger.ms of the producer.
  */
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @ExtendWith(OneAtATime.class)
@@ -34,6 +35,10 @@ class ShareGroupFaultsIT {
 
     private static final long SEED = Long.getLong("takhin.seed", 1);
     private static final int FAULTS = Integer.getInteger("takhin.faults", 4);
+
+    /** Each batch causes a fetch, an acknowledgement and a write of the share state, so larger ones save CPU time. */
+    private static final int LINGER_MS = Integer.getInteger("takhin.linger", 150);
+
     private static final int PARTITIONS = 6;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -118,7 +123,7 @@ class ShareGroupFaultsIT {
                         "jobs",
                         PARTITIONS,
                         cluster.bootstrap(),
-                        Map.of(),
+                        Map.of("linger.ms", LINGER_MS),
                         new NumberedProducer.Load(10_000_000, 0, (_, _) -> {}));
                 try (feeder) {
                     workers.awaitProgress("at the start");

@@ -59,7 +59,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             run("HandoverCommandsIT", "rounds=6"),
             run("OvertakenReadersIT#eachOffset*"),
             simulation("ApplyFuzzTest", "fuzz.entries=20000"),
-            run("ShareGroupFaultsIT#*OverCrashesAndTransfers"),
+            run("ShareGroupFaultsIT#*OverCrashesAndTransfers", "linger=20"),
             simulation("RequestParserFuzzTest", "fuzz=200000"),
             run("DirectBackendCrashIT", "crash.rounds=10"),
             run("BackupRestoreIT#restoresWhatWasAcknowledged*", "nodes=3", "restores=1", "pause=100"),
