@@ -31,6 +31,9 @@ class ManyPartitionsIT {
     private static final int PARTITIONS = 10_000;
     private static final int WRITTEN = 1000;
 
+    /** More than the 4,096 commands that a node may have in flight. Soak runs create the 10,000 that a request may. */
+    private static final int TOPICS = Integer.getInteger("takhin.topics", 5000);
+
     @TempDir
     private Path directory;
 
@@ -87,20 +90,20 @@ class ManyPartitionsIT {
     }
 
     @Test
-    void createsTenThousandTopicsOfOneRequest() throws Exception {
+    void createsThousandsOfTopicsOfOneRequest() throws Exception {
         try (var cluster = new ProcessCluster(directory, 1)) {
             // Given
             cluster.startVoters(1);
             try (var admin = Admin.create(config(cluster))) {
                 // When
-                admin.createTopics(IntStream.range(0, 10_000)
+                admin.createTopics(IntStream.range(0, TOPICS)
                                 .mapToObj(n -> new NewTopic("t" + n, 1, (short) 1))
                                 .toList())
                         .all()
                         .get();
 
                 // Then
-                assertEquals(10_000, admin.listTopics().names().get().size());
+                assertEquals(TOPICS, admin.listTopics().names().get().size());
             }
         }
     }

@@ -21,6 +21,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
     /** Tests of CI with the cases that it omits. */
     private static final List<TestRun> ALL_CASES = List.of(
             run("FaultPointIT", "points=all"),
+            run("ManyPartitionsIT#createsThousands*", "topics=10000"),
             run("LongLifeIT", "rounds=45"),
             run("RecoverPartitionIT#plansAndRecoversMany*", "partitions=1000"),
             run("ClusterTlsIT#clientsSeeNoError*", "securing=all"),
