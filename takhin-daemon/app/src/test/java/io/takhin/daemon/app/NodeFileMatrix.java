@@ -54,7 +54,7 @@ final class NodeFileMatrix {
             return GROUPS.stream()
                     .filter(group -> (name + "/").contains("/" + group + "/"))
                     .findFirst()
-                    .orElse("node");
+                    .orElse(name.startsWith("tls") ? "tls" : "node");
         }
 
         @Override
