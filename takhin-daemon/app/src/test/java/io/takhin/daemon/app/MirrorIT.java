@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -106,6 +107,12 @@ class MirrorIT {
         // A member that does not get its assignment when it joins gets it with a later heartbeat.
         target.set("TAKHIN_GROUPS_HEARTBEAT_INTERVAL", "500ms");
         target.set("TAKHIN_GROUPS_ASSIGNMENT_INTERVAL", "0s");
+        source.set("TAKHIN_STORAGE_CLEANER_INTERVAL", "1s");
+        source.set("TAKHIN_RAFT_DATA_GROUPS", "1");
+        for (var cluster : List.of(source, target)) {
+            cluster.set("TAKHIN_GROUPS_OFFSETS_PARTITIONS", "3");
+            cluster.set("TAKHIN_TRANSACTIONS_PARTITIONS", "3");
+        }
         source.startAgain(1, 1);
         target.startVoters(1);
         source.awaitReady(1);
@@ -187,13 +194,16 @@ class MirrorIT {
     }
 
     private static void commit(Admin admin, String group, String topic, long offset) throws Exception {
-        admin.alterConsumerGroupOffsets(
+        startCommit(admin, group, topic, offset).get();
+    }
+
+    private static Future<Void> startCommit(Admin admin, String group, String topic, long offset) {
+        return admin.alterConsumerGroupOffsets(
                         group,
                         Map.of(
                                 new TopicPartition(topic, 0),
                                 new OffsetAndMetadata(offset, Optional.of(77), "at " + offset)))
-                .all()
-                .get();
+                .all();
     }
 
     private OffsetAndMetadata offsetHere(String group, String topic) throws Exception {
@@ -659,11 +669,14 @@ class MirrorIT {
         for (var topic : topics) {
             createTopic(there, topic, 1, Map.of());
             fill(topic, 0, 100);
-            copy(topic);
         }
+        topics.forEach(this::copy);
         var groups = IntStream.range(0, 100).mapToObj(n -> "many-" + n).toList();
-        for (int n = 0; n < groups.size(); n++) {
-            commit(there, groups.get(n), "m-many", n);
+        var commits = IntStream.range(0, groups.size())
+                .mapToObj(n -> startCommit(there, groups.get(n), "m-many", n))
+                .toList();
+        for (var pending : commits) {
+            pending.get();
         }
         commit(there, "many-0", "m-reset", 5);
         assertNull(sync("many-0").problem());
@@ -958,12 +971,9 @@ class MirrorIT {
     @Test
     void reportsTheGroupsOfATopicThatWasRecreatedAtTheSource() throws Exception {
         // Given
-        for (var topic : List.of("m-unchanged", "m-replaced")) {
-            createTopic(there, topic, 1, Map.of());
-            fill(topic, 0, 10);
-            copy(topic);
-            commit(there, "earlier", topic, 5);
-        }
+        copyTenRecordsOf("m-unchanged", "m-replaced");
+        commit(there, "earlier", "m-unchanged", 5);
+        commit(there, "earlier", "m-replaced", 5);
         assertNull(sync("earlier").problem());
 
         // When
@@ -1346,19 +1356,19 @@ class MirrorIT {
             LongStream.range(0, 1000).forEach(n -> batches.put(batch(offset + 2 * n, offset + n)));
             return batches.array();
         })) {
-            // When each fetch takes the rate of two seconds
+            // When each fetch takes the rate of one second
             long startNanos = System.nanoTime();
             other.call(
                     MirrorMethods.CREATE,
                     new MirrorCreate.Request(
                             "endless",
                             MirrorRig.plain(scripted.address()),
-                            new MirrorSettings(".*", "", 500L * size, false, false, false),
+                            new MirrorSettings(".*", "", 1000L * size, false, false, false),
                             false));
             target.await("six fetches", () -> fetches.get() >= 6);
 
             // Then
-            assertTrue(System.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(8));
+            assertTrue(System.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(4));
             assertEquals(State.CATCHING_UP, other.status().state());
 
             // When
@@ -1377,11 +1387,12 @@ class MirrorIT {
     @Test
     void reportsRecordsThatWereLeftAtTheSourceWhenAPromotionIsRepeated() throws Exception {
         // Given a promotion that has ended after its first topic
-        for (var topic : List.of("m-ahead", "m-after")) {
+        var topics = List.of("m-ahead", "m-after");
+        for (var topic : topics) {
             createTopic(there, topic, 1, Map.of());
             fill(topic, 0, 5);
-            copy(topic);
         }
+        topics.forEach(this::copy);
         mirror.promote(false, "m-ahead");
         assertEquals(List.of(), mirror.promote(false, "m-ahead").warnings());
         fill("m-ahead", 5, 8);
