@@ -54,6 +54,9 @@ class MirrorKafkaIT {
     private static final int KEYS = 20;
     private static final List<String> LOADED = List.of("orders", "users", "payments");
 
+    /** Kafka replaces a killed leader only after this time. It spans three heartbeats; the default is 9 s. */
+    private static final String BROKER_SESSION = "broker.session.timeout.ms=6000\n";
+
     @TempDir
     private Path directory;
 
@@ -67,7 +70,7 @@ class MirrorKafkaIT {
     @Test
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void applicationsNeitherSkipNorRepeatARecordAndAnUncleanElectionStopsItsPartition() throws Exception {
-        try (var kafka = new KafkaCluster(directory.resolve("kafka"), 3, "", "");
+        try (var kafka = new KafkaCluster(directory.resolve("kafka"), 3, "", BROKER_SESSION);
                 var cluster = new ProcessCluster(directory.resolve("takhin"), 3);
                 var client = Admin.create(
                         Map.of("bootstrap.servers", kafka.bootstrap(), "default.api.timeout.ms", 240_000))) {
@@ -76,6 +79,8 @@ class MirrorKafkaIT {
             admin = client;
             source = kafka.bootstrap();
             mirror = new MirrorRig(target);
+            target.set("TAKHIN_GROUPS_OFFSETS_PARTITIONS", "3");
+            target.set("TAKHIN_TRANSACTIONS_PARTITIONS", "3");
             target.startVoters(1, 2, 3);
             prepare();
             mirror.create(MirrorRig.plain(source), ".*");
