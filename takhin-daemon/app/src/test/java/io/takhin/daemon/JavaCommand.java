@@ -3,6 +3,8 @@ package io.takhin.daemon;
 import io.takhin.daemon.app.ServeMain;
 import io.takhin.testing.JavaProcess;
 import io.takhin.testing.StartCache;
+import java.io.File;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,6 +35,17 @@ public final class JavaCommand {
         all.addAll(classPath.options());
         all.addAll(List.of(options));
         return of(classPath.path(), main.getName(), all.toArray(String[]::new));
+    }
+
+    /**
+     * The same for a program of a library, with further jars at the end of the class path. It uses the start cache of
+     * the nodes, which has the classes of Kafka's protocol and of the logging.
+     */
+    public static List<String> ofLibrary(Path jars, String main, String... options) {
+        var classPath = CACHE.next();
+        var all = new ArrayList<>(classPath.options());
+        all.addAll(List.of(options));
+        return JavaProcess.command(classPath.path() + File.pathSeparator + jars, main, all);
     }
 
     /** The same for a class of another build, found on this class path. */

@@ -48,9 +48,8 @@ final class KafkaBroker implements AutoCloseable {
         return new KafkaBroker(launch(log, heap, "kafka.Kafka", config), port);
     }
 
-    private static Process launch(Path log, String heap, String... arguments) throws IOException {
-        var command = KafkaTool.java();
-        command.add(heap);
+    private static Process launch(Path log, String heap, String main, String... arguments) throws IOException {
+        var command = KafkaTool.java(heap, main);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -77,9 +77,8 @@ final class KafkaCluster implements AutoCloseable {
         return directory.resolve(id + ".log");
     }
 
-    private void launch(int id, String... words) throws IOException {
-        var command = KafkaTool.java();
-        command.add("-Xmx400m");
+    private void launch(int id, String main, String... words) throws IOException {
+        var command = KafkaTool.java("-Xmx400m", main);
         command.addAll(List.of(words));
         command.add(config(id).toString());
         processes.put(

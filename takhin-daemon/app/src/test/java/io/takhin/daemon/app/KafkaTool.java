@@ -2,7 +2,7 @@ package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.File;
+import io.takhin.daemon.JavaCommand;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,8 +29,8 @@ final class KafkaTool {
             throws IOException, InterruptedException {
         var out = Files.createTempFile(directory, "out", ".txt");
         var in = Files.writeString(Files.createTempFile(directory, "in", ".txt"), input);
-        var command = java();
-        command.addAll(List.of(tool, "--bootstrap-server", bootstrap));
+        var command = java("-Xmx512m", tool);
+        command.addAll(List.of("--bootstrap-server", bootstrap));
         command.addAll(List.of(words));
         var process = new ProcessBuilder(command)
                 .redirectInput(in.toFile())
@@ -41,13 +41,9 @@ final class KafkaTool {
         return new Ended(process.exitValue(), Files.readString(out, StandardCharsets.UTF_8));
     }
 
-    /** The start of a command line that runs a class of Kafka. */
-    static List<String> java() {
-        return new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path") + File.pathSeparator + JARS));
+    /** The start of a command line that runs a class of Kafka, with an option for the size of its heap. */
+    static List<String> java(String heap, String main) {
+        // With the default size of the metaspace, loading classes causes several full collections.
+        return new ArrayList<>(JavaCommand.ofLibrary(JARS, main, heap, "-XX:MetaspaceSize=128m"));
     }
 }
