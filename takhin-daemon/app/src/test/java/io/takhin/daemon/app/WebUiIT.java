@@ -417,23 +417,29 @@ class WebUiIT {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("views")
-    void isAccessible(View view) throws IOException {
+    @Test
+    void isAccessibleInEachView() throws IOException {
         String axe;
         try (var script = WebUiIT.class.getResourceAsStream("/axe.min.js")) {
             axe = new String(script.readAllBytes(), StandardCharsets.UTF_8);
         }
-        try (var tab = open(1, view.path())) {
-            tab.await("document.querySelector('[data-test=" + view.rows() + "]')");
+        try (var tab = open(1, "#/")) {
+            tab.await("document.querySelector('tr[data-test=node]')");
             tab.evaluate(axe + "; 0");
-            for (boolean dark : new boolean[] {false, true}) {
-                tab.dark(dark);
-                var findings = tab.evaluate("""
-                    axe.run().then(results => results.violations.map(finding =>
-                      finding.id + ': ' + finding.nodes.map(node => node.target + ' ' + node.failureSummary).join('; ')))\
-                    """);
-                assertEquals("[]", findings.toString(), dark ? "dark" : "light");
+            var previousTitle = "";
+            for (var view : views()) {
+                tab.evaluate("location.hash = " + quoted(view.path()));
+                tab.await("document.title !== " + quoted(previousTitle) + " && document.querySelector('[data-test="
+                        + view.rows() + "]')");
+                previousTitle = tab.evaluate("document.title").asText();
+                for (boolean dark : new boolean[] {false, true}) {
+                    tab.dark(dark);
+                    var findings = tab.evaluate("""
+                        axe.run().then(results => results.violations.map(finding =>
+                          finding.id + ': ' + finding.nodes.map(node => node.target + ' ' + node.failureSummary).join('; ')))\
+                        """);
+                    assertEquals("[]", findings.toString(), view.path() + (dark ? ", dark" : ", light"));
+                }
             }
         }
     }
