@@ -15,7 +15,7 @@ async function retried (action) {
 }
 
 async function read (from, groupId, count) {
-  const consumer = kafka.consumer({ groupId })
+  const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 200 }) // disconnect() waits for the pending fetch
   await consumer.connect()
   await consumer.subscribe({ topic: from, fromBeginning: true })
   const values = []

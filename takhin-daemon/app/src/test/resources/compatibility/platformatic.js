@@ -8,7 +8,7 @@ async function main () {
   const base = { clientId: 'test', bootstrapBrokers: bootstrap.split(',') }
 
   async function read (from, count, options, each = async () => {}) {
-    const consumer = new Consumer({ ...base, deserializers: stringDeserializers, ...options })
+    const consumer = new Consumer({ ...base, deserializers: stringDeserializers, maxWaitTime: 200, ...options }) // close() waits for the pending fetch
     const stream = await consumer.consume({ topics: [from], mode: 'committed', fallbackMode: 'earliest', autocommit: false, isolationLevel: 1 })
     const values = []
     const late = setTimeout(() => stream.destroy(new Error(`only ${values}`)), 60000)

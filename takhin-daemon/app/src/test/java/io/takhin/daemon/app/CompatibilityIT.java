@@ -78,6 +78,9 @@ class CompatibilityIT {
         var rows = new ArrayList<Row>();
         for (int nodes : FULL ? List.of(1, 3) : List.of(3)) {
             try (var cluster = new ProcessCluster(directory.resolve("nodes-" + nodes), nodes)) {
+                // A member that does not get its assignment when it joins gets it with a later heartbeat.
+                cluster.set("TAKHIN_GROUPS_HEARTBEAT_INTERVAL", "500ms");
+                cluster.set("TAKHIN_GROUPS_ASSIGNMENT_INTERVAL", "0s");
                 cluster.startVoters(nodes == 1 ? new int[] {1} : new int[] {1, 2, 3});
 
                 // When
