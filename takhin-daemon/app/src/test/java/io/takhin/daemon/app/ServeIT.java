@@ -58,6 +58,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +72,19 @@ class ServeIT {
 
     @TempDir
     Path directory;
+
+    @TempDir
+    private static Path sharedDirectory;
+
+    /** The node of the tests that neither stop nor configure theirs. Only one of them writes records. */
+    @AutoClose
+    private static ProcessCluster shared;
+
+    @BeforeAll
+    static void start() throws IOException {
+        shared = ProcessCluster.startSingle(
+                sharedDirectory.resolve("data"), Map.of("TAKHIN_PROBES_LISTEN", "127.0.0.1:0"));
+    }
 
     private static ByteBuffer batch(String value) {
         return MemoryRecords.withRecords(
@@ -275,12 +290,11 @@ class ServeIT {
 
     @Test
     void findsTheCommittedRecordsWithAKeyAndFollowsThem() throws Exception {
-        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"));
-                var client = daemon.client(1);
-                var transactional = producer(daemon, Map.of("transactional.id", "t", "compression.type", "lz4"))) {
+        try (var client = shared.client(1);
+                var transactional = producer(shared, Map.of("transactional.id", "t", "compression.type", "lz4"))) {
             // Given
             for (var type : List.of("gzip", "snappy", "zstd")) {
-                try (var producer = producer(daemon, Map.of("compression.type", type))) {
+                try (var producer = producer(shared, Map.of("compression.type", type))) {
                     producer.send(new ProducerRecord<>("orders", 0, "key", type))
                             .get();
                 }
@@ -290,7 +304,7 @@ class ServeIT {
             var _ = transactional.send(new ProducerRecord<>("orders", 0, "key", "aborted"));
             transactional.flush();
             transactional.abortTransaction();
-            try (var producer = producer(daemon, Map.of("compression.type", "zstd"))) {
+            try (var producer = producer(shared, Map.of("compression.type", "zstd"))) {
                 for (int i = 0; i < 80; i++) {
                     var _ = producer.send(new ProducerRecord<>("orders", 0, "other", " ".repeat(900_000)));
                 }
@@ -325,11 +339,10 @@ class ServeIT {
     }
 
     @Test
-    void refusesASecondProcessOnTheSameDirectory() throws IOException, InterruptedException {
+    void refusesASecondProcessOnTheSameDirectory() {
         // Given
-        var data = directory.resolve("data");
-        try (var daemon = ProcessCluster.startSingle(data);
-                var client = daemon.client(1)) {
+        var data = sharedDirectory.resolve("data");
+        try (var client = shared.client(1)) {
 
             // When
             var second = runToEnd("--data-dir", data.toString(), "--admin", "127.0.0.1:0");
@@ -337,7 +350,7 @@ class ServeIT {
             // Then
             assertEquals(4, second.code());
             assertTrue(
-                    second.log().contains("data directory " + data + " is in use by process " + daemon.pid(1)),
+                    second.log().contains("data directory " + data + " is in use by process " + shared.pid(1)),
                     second.log());
             assertTrue(client.call(AdminMethods.HEALTH, new Health.Request(), TIMEOUT)
                     .problems()
@@ -377,47 +390,45 @@ class ServeIT {
     }
 
     @Test
-    void refusesAnAddressThatIsTakenAndAConfigurationThatMakesNoSense() throws IOException, InterruptedException {
-        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"))) {
-            // When
-            var taken = runToEnd(
-                    "--data-dir",
-                    directory.resolve("other").toString(),
-                    "--kafka",
-                    "127.0.0.1:0",
-                    "--admin",
-                    daemon.admin(1));
-            var nonsense = runToEnd("--id", "x");
-            var voters = runToEnd(
-                    "--data-dir",
-                    directory.resolve("third").toString(),
-                    "--admin",
-                    "127.0.0.1:0",
-                    "--kafka",
-                    "127.0.0.1:0",
-                    "--id",
-                    "3",
-                    "--initial-voters",
-                    "1@127.0.0.1:7001,2@127.0.0.1:7002");
-            var unusable = runToEnd("--data-dir", "/proc/none", "--admin", "127.0.0.1:0");
-            var fourth = directory.resolve("fourth");
-            Files.writeString(
-                    Files.createDirectories(fourth.resolve("tls")).resolve("identity.json"), "no certificate");
-            DirectoryFormat.mark(fourth);
-            var damaged = runToEnd("--data-dir", fourth.toString(), "--admin", "127.0.0.1:0");
+    void refusesAnAddressThatIsTakenAndAConfigurationThatMakesNoSense() throws IOException {
+        // When
+        var taken = runToEnd(
+                "--data-dir",
+                directory.resolve("other").toString(),
+                "--kafka",
+                "127.0.0.1:0",
+                "--admin",
+                shared.admin(1));
+        var nonsense = runToEnd("--id", "x");
+        var voters = runToEnd(
+                "--data-dir",
+                directory.resolve("third").toString(),
+                "--admin",
+                "127.0.0.1:0",
+                "--kafka",
+                "127.0.0.1:0",
+                "--id",
+                "3",
+                "--initial-voters",
+                "1@127.0.0.1:7001,2@127.0.0.1:7002");
+        var unusable = runToEnd("--data-dir", "/proc/none", "--admin", "127.0.0.1:0");
+        var fourth = directory.resolve("fourth");
+        Files.writeString(
+                Files.createDirectories(fourth.resolve("tls")).resolve("identity.json"), "no certificate");
+        DirectoryFormat.mark(fourth);
+        var damaged = runToEnd("--data-dir", fourth.toString(), "--admin", "127.0.0.1:0");
 
-            // Then
-            assertEquals(4, taken.code());
-            assertTrue(taken.log().contains("can't listen on " + daemon.admin(1)), taken.log());
-            assertEquals(2, nonsense.code());
-            assertTrue(nonsense.log().contains("node.id: \"x\" is not an integer (--id)"), nonsense.log());
-            assertEquals(2, voters.code());
-            assertTrue(voters.log().contains("does not include this node, 3"), voters.log());
-            assertEquals(1, unusable.code());
-            assertTrue(unusable.log().contains("data directory /proc/none can't be used"), unusable.log());
-            assertEquals(1, damaged.code());
-            assertTrue(damaged.log().contains(fourth + " can't be opened"), damaged.log());
-        }
+        // Then
+        assertEquals(4, taken.code());
+        assertTrue(taken.log().contains("can't listen on " + shared.admin(1)), taken.log());
+        assertEquals(2, nonsense.code());
+        assertTrue(nonsense.log().contains("node.id: \"x\" is not an integer (--id)"), nonsense.log());
+        assertEquals(2, voters.code());
+        assertTrue(voters.log().contains("does not include this node, 3"), voters.log());
+        assertEquals(1, unusable.code());
+        assertTrue(unusable.log().contains("data directory /proc/none can't be used"), unusable.log());
+        assertEquals(1, damaged.code());
+        assertTrue(damaged.log().contains(fourth + " can't be opened"), damaged.log());
     }
 
     @Test
@@ -466,20 +477,18 @@ class ServeIT {
 
     @Test
     void reportsWhereItIsReached() throws IOException, InterruptedException {
-        var environment = Map.of("TAKHIN_PROBES_LISTEN", "127.0.0.1:0");
-        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"), environment);
-                var client = daemon.client(1);
+        try (var client = shared.client(1);
                 var http = HttpClient.newHttpClient()) {
             // When
             var info = client.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), TIMEOUT);
 
             // Then
-            assertEquals(daemon.admin(1), info.nodes().getFirst().admin());
-            assertEquals(daemon.ready().clusterId(), info.clusterId());
-            assertEquals(daemon.ready().version(), info.version());
+            assertEquals(shared.admin(1), info.nodes().getFirst().admin());
+            assertEquals(shared.ready().clusterId(), info.clusterId());
+            assertEquals(shared.ready().version(), info.version());
             assertTrue(info.ready());
-            var probes = Pattern.compile("\"address\":\"(127[0-9.:]+)\"").matcher(daemon.log(1));
-            assertTrue(probes.find(), daemon.log(1));
+            var probes = Pattern.compile("\"address\":\"(127[0-9.:]+)\"").matcher(shared.log(1));
+            assertTrue(probes.find(), shared.log(1));
             var ready = HttpRequest.newBuilder(URI.create("http://" + probes.group(1) + "/readyz"))
                     .build();
             assertEquals(
