@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.Location;
 import io.takhin.daemon.MainClasses;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,8 +21,10 @@ class ProgramNamesTest {
     @Test
     void theNameOfAClassSaysWhichKindOfGroupItMeans() {
         // Given
-        var program =
-                new ClassFileImporter().withImportOption(new MainClasses()).importPackages("io.takhin");
+        var program = new ClassFileImporter()
+                .withImportOption(new MainClasses())
+                .withImportOption(ProgramNamesTest::mayBeUnqualified)
+                .importPackages("io.takhin");
 
         // When
         var unqualified = program.stream()
@@ -32,5 +35,13 @@ class ProgramNamesTest {
 
         // Then
         assertEquals(Set.of(), unqualified);
+    }
+
+    /** Selects top-level classes by the names of their files, because importing all classes takes 20 seconds. */
+    private static boolean mayBeUnqualified(Location location) {
+        var uri = location.asURI().toString();
+        var file = uri.substring(uri.lastIndexOf('/') + 1);
+        return !file.endsWith(".class")
+                || (!file.contains("$") && UNQUALIFIED.matcher(file).find());
     }
 }
