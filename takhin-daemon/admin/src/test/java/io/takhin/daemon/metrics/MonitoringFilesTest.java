@@ -9,6 +9,7 @@ import io.takhin.testing.Clone;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -43,16 +44,16 @@ class MonitoringFilesTest {
 
     @Test
     void hasAlertRulesForPrometheus() throws IOException {
-        check(DIRECTORY.resolve("takhin-alerts.yaml"), rules());
+        check(DIRECTORY.resolve("takhin-alerts.yaml"), rules(Alerts.all()));
     }
 
-    private static String rules() {
+    private static String rules(List<Alert> alerts) {
         return """
             # Alert rules for Prometheus; the scrape job of the nodes is called "takhin". Generated from the definitions of the metrics.
             groups:
               - name: takhin
                 rules:
-            """ + Alerts.all().stream().map(MonitoringFilesTest::rule).collect(Collectors.joining("\n"));
+            """ + alerts.stream().map(MonitoringFilesTest::rule).collect(Collectors.joining("\n"));
     }
 
     @Test
@@ -60,26 +61,31 @@ class MonitoringFilesTest {
     void firesEachAlertWhenItsCauseIsThereAndNoneWithout() throws IOException, InterruptedException {
         // Given
         assumeTrue(Promtool.isInstalled(), "promtool is not installed: apt-get install prometheus");
-        var rules = Files.writeString(directory.resolve("rules.yaml"), rules());
-        var tests = directory.resolve("tests.yaml");
-        Files.writeString(
-                tests,
-                "rule_files: [rules.yaml]\nevaluation_interval: 1m\ntests:\n"
-                        + Alerts.all().stream()
-                                .map(alert -> test(
-                                        "count(ALERTS{alertname=\"" + alert.name() + "\",alertstate=\"firing\"})",
-                                        alert.cause(),
-                                        "{labels: '{}', value: 1}"))
-                                .collect(Collectors.joining())
-                        + test("ALERTS", Alerts.HEALTHY, ""));
+        var rules = Files.writeString(directory.resolve("rules.yaml"), rules(Alerts.all()));
+        var arguments = new ArrayList<>(List.of("test", "rules"));
+        arguments.add(testFile(rules, test("ALERTS", Alerts.HEALTHY, "")));
+        for (var alert : Alerts.all()) {
+            // A test evaluates all rules of its file, so each alert has a file of its own.
+            var own = Files.writeString(
+                    Files.createTempFile(directory, alert.name(), ".yaml"), rules(List.of(alert)));
+            var firing = "count(ALERTS{alertname=\"" + alert.name() + "\",alertstate=\"firing\"})";
+            arguments.add(testFile(own, test(firing, alert.cause(), "{labels: '{}', value: 1}")));
+        }
 
         // When
         var invalid = Promtool.run("", "check", "rules", rules.toString());
-        var failed = Promtool.run("", "test", "rules", tests.toString());
+        var failed = Promtool.run("", arguments.toArray(String[]::new));
 
         // Then
         assertEquals("", invalid);
         assertEquals("", failed);
+    }
+
+    /** Writes a test of a file with rules into the same directory, and returns its path. */
+    private static String testFile(Path rules, String test) throws IOException {
+        var text = "rule_files: [" + rules.getFileName() + "]\nevaluation_interval: 1m\ntests:\n" + test;
+        return Files.writeString(rules.resolveSibling("test-" + rules.getFileName()), text)
+                .toString();
     }
 
     private static String rule(Alert alert) {
