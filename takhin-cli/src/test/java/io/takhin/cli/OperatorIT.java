@@ -49,7 +49,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Monitoring, measuring and diagnostic commands, as processes with a real daemon. */
+/**
+ * Monitoring, measuring and diagnostic commands, as processes with a real daemon. Commands that need no process of
+ * their own, such as those that prepare a test, run in the test's process.
+ */
 @Tag("long")
 class OperatorIT {
 
@@ -65,14 +68,18 @@ class OperatorIT {
     private static String address;
     private static HttpAdminClient client;
 
-    /** The result of a process. */
+    /** The result of a command. */
     private record Ended(int code, String out, String err) {}
 
     @BeforeAll
     static void start() throws IOException {
         node = CliNodes.startDev(
                 directory,
-                Map.of("TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext", "TAKHIN_GROUPS_SHARE_LOCK_DURATION", "9s"));
+                Map.of(
+                        "TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext",
+                        "TAKHIN_GROUPS_SHARE_LOCK_DURATION", "9s",
+                        "TAKHIN_GROUPS_OFFSETS_PARTITIONS", "8",
+                        "TAKHIN_GROUPS_SHARE_STATE_PARTITIONS", "8"));
         address = node.admin(1);
         client = new HttpAdminClient(List.of(Endpoint.parse(address)));
         client.call(
@@ -115,12 +122,26 @@ class OperatorIT {
         return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
     }
 
+    /** Runs a command in this process, with the same stored logins as the other commands. */
+    private static Ended runHere(String... words) {
+        Clients clients = Connections::open;
+        var cli = new CliRun(clients)
+                .inRealTime()
+                .withRealTimeouts()
+                .env("XDG_CONFIG_HOME", directory.toString())
+                .env("XDG_CACHE_HOME", directory.toString());
+        var all = new ArrayList<>(List.of(words));
+        all.addAll(List.of("--bootstrap", address));
+        var code = cli.run(all.toArray(String[]::new));
+        return new Ended(code.code(), cli.out(), cli.err());
+    }
+
     @Test
     void appliesWhatItExported() throws IOException, InterruptedException {
         // Given
         assertEquals(
                 0,
-                run("topic", "create", "state", "-p", "2", "-c", "retention.ms=5000")
+                runHere("topic", "create", "state", "-p", "2", "-c", "retention.ms=5000")
                         .code());
         var exported = run("export").out();
         var file = Files.writeString(
@@ -182,7 +203,7 @@ class OperatorIT {
     }
 
     @Test
-    void appliesUsersAndAclsOnce() throws IOException, InterruptedException {
+    void appliesUsersAndAclsOnce() throws IOException {
         // Given
         var password = Files.writeString(directory.resolve("shop.password"), "their secret\n");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
@@ -192,11 +213,11 @@ class OperatorIT {
             """);
 
         // When
-        var created = run("apply", "-f", file.toString());
-        var again = run("apply", "-f", file.toString());
+        var created = runHere("apply", "-f", file.toString());
+        var again = runHere("apply", "-f", file.toString());
         Files.writeString(file, Files.readString(file).replace("true", "false"));
         Files.writeString(password, "another secret\n");
-        var changed = run("apply", "-f", file.toString());
+        var changed = runHere("apply", "-f", file.toString());
 
         // Then: other tests may have created users that are not in the file
         assertStarts("""
@@ -205,7 +226,7 @@ class OperatorIT {
             """, created);
         assertStarts("unchanged: the cluster already has this state\n", again);
         assertStarts("changed user shop (password from shop.password, superuser: yes -> no)\n", changed);
-        var exported = run("export", "--only", "users");
+        var exported = runHere("export", "--only", "users");
         assertTrue(exported.out().contains("\n- name: shop\n  superuser: false\n"), exported.out());
     }
 
@@ -214,13 +235,13 @@ class OperatorIT {
     }
 
     @Test
-    void setsAndListsQuotas() throws IOException, InterruptedException {
+    void setsAndListsQuotas() {
         // When
-        var set = run("quota", "set", "--user", "*", "producer_byte_rate=10MiB", "request_percentage=50");
-        var same = run("quota", "set", "--user", "*", "request_percentage=50");
-        var listed = run("quota", "list");
-        var refused = run("quota", "set", "--user", "*", "producer_rate=1");
-        var removed = run("quota", "set", "--user", "*", "producer_byte_rate=none", "request_percentage=none");
+        var set = runHere("quota", "set", "--user", "*", "producer_byte_rate=10MiB", "request_percentage=50");
+        var same = runHere("quota", "set", "--user", "*", "request_percentage=50");
+        var listed = runHere("quota", "list");
+        var refused = runHere("quota", "set", "--user", "*", "producer_rate=1");
+        var removed = runHere("quota", "set", "--user", "*", "producer_byte_rate=none", "request_percentage=none");
 
         // Then
         assertEquals(
@@ -232,24 +253,24 @@ class OperatorIT {
             """, listed.out(), listed.err());
         assertEquals(ExitCode.USAGE.code(), refused.code(), refused.err());
         assertEquals("deleted: quota of user *\n", removed.out(), removed.err());
-        assertEquals("", run("quota", "list", "-o", "name").out());
+        assertEquals("", runHere("quota", "list", "-o", "name").out());
     }
 
     @Test
     void sharesRecordsAmongCommandsAndSeeks() throws IOException, InterruptedException {
         // Given
-        assertEquals(0, run("topic", "create", "jobs", "--partitions", "1").code());
+        assertEquals(0, runHere("topic", "create", "jobs", "--partitions", "1").code());
         var input = Files.writeString(directory.resolve("jobs.txt"), "1\n2\n3\n");
-        assertEquals(0, run("produce", "jobs", "--file", input.toString()).code());
+        assertEquals(0, runHere("produce", "jobs", "--file", input.toString()).code());
         var password = Files.writeString(directory.resolve("worker.password"), "their secret\n");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
         assertEquals(
                 0,
-                run("user", "create", "worker", "--password-file", password.toString())
+                runHere("user", "create", "worker", "--password-file", password.toString())
                         .code());
         assertEquals(
                 0,
-                run("login", "worker", "--password-file", password.toString()).code());
+                runHere("login", "worker", "--password-file", password.toString()).code());
         try {
             // When
             var first = run("consume", "jobs", "--share", "workers", "-n", "1");
@@ -276,24 +297,24 @@ class OperatorIT {
             assertEquals(
                     ExitCode.NOT_FOUND.code(), run("group", "lag", "workers").code());
         } finally {
-            run("logout");
+            runHere("logout");
         }
     }
 
     @Test
     void continuesAsAConsumerGroupWhereItStopped() throws IOException, InterruptedException {
         // Given
-        assertEquals(0, run("topic", "create", "grouped").code());
+        assertEquals(0, runHere("topic", "create", "grouped").code());
         var input = Files.writeString(directory.resolve("records.txt"), "1\n2\n3\n");
-        assertEquals(0, run("produce", "grouped", "--file", input.toString()).code());
+        assertEquals(0, runHere("produce", "grouped", "--file", input.toString()).code());
         var password = Files.writeString(directory.resolve("reader.password"), "their secret\n");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
         assertEquals(
                 0,
-                run("user", "create", "reader", "--password-file", password.toString())
+                runHere("user", "create", "reader", "--password-file", password.toString())
                         .code());
         var stranger = run("consume", "grouped", "--group", "readers", "-n", "2");
-        var login = run("login", "reader", "--password-file", password.toString());
+        var login = runHere("login", "reader", "--password-file", password.toString());
 
         // When
         var first = run("consume", "grouped", "--group", "readers", "-n", "2");
@@ -305,11 +326,11 @@ class OperatorIT {
         assertEquals(0, login.code(), login.err());
         assertEquals("1\n2\n", first.out(), first.err());
         assertEquals("3\n", second.out(), second.err());
-        assertEquals("0\n", run("group", "lag", "readers", "-o", "name").out());
+        assertEquals("0\n", runHere("group", "lag", "readers", "-o", "name").out());
 
         // When a member does not answer any more, and the group waits for it
         var silent = member("grouped", "readers");
-        assertEquals(0, run("produce", "grouped", "--file", input.toString()).code());
+        assertEquals(0, runHere("produce", "grouped", "--file", input.toString()).code());
         var next = run("consume", "grouped", "--group", "readers", "--idle", "1s");
 
         // Then joining does not count as idle time
@@ -380,8 +401,8 @@ class OperatorIT {
     void endsWhereAPartitionHasFewerRecordsThanRequested() throws IOException, InterruptedException {
         // Given
         var input = Files.writeString(directory.resolve("few.txt"), "1\n2\n3\n");
-        assertEquals(0, run("topic", "create", "few", "--partitions", "2").code());
-        assertEquals(0, run("produce", "few", "--file", input.toString()).code());
+        assertEquals(0, runHere("topic", "create", "few", "--partitions", "2").code());
+        assertEquals(0, runHere("produce", "few", "--file", input.toString()).code());
 
         // When
         var all = run("consume", "few", "--to", "100");
@@ -547,20 +568,20 @@ class OperatorIT {
     }
 
     /** Creates a topic with numbered lines of 1 kB, and logs in as a user with its name. */
-    private static void prepareJobs(String topic, int count) throws IOException, InterruptedException {
+    private static void prepareJobs(String topic, int count) throws IOException {
         var input = Files.write(
                 directory.resolve(topic + ".txt"),
                 IntStream.range(0, count).mapToObj("%01000d"::formatted).toList());
         var password = Files.writeString(directory.resolve(topic + ".password"), "their secret\n");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
-        assertEquals(0, run("topic", "create", topic, "--partitions", "1").code());
-        assertEquals(0, run("produce", topic, "--file", input.toString()).code());
+        assertEquals(0, runHere("topic", "create", topic, "--partitions", "1").code());
+        assertEquals(0, runHere("produce", topic, "--file", input.toString()).code());
         assertEquals(
                 0,
-                run("user", "create", topic, "--password-file", password.toString())
+                runHere("user", "create", topic, "--password-file", password.toString())
                         .code());
         assertEquals(
-                0, run("login", topic, "--password-file", password.toString()).code());
+                0, runHere("login", topic, "--password-file", password.toString()).code());
     }
 
     /** Starts {@code consume} with a pipe to a shell script. The second process is the script. */
@@ -596,7 +617,7 @@ class OperatorIT {
                             .flatMap(String::lines)));
             assertEquals("0\n", run("group", "lag", "slow", "-o", "name").out());
         } finally {
-            run("logout");
+            runHere("logout");
         }
     }
 
@@ -612,10 +633,10 @@ class OperatorIT {
             // Then
             assertTrue(command.waitFor(DEADLINE));
             assertTrue(Integer.parseInt(
-                            run("group", "lag", "hasty", "-o", "name").out().strip())
+                            runHere("group", "lag", "hasty", "-o", "name").out().strip())
                     >= 18);
         } finally {
-            run("logout");
+            runHere("logout");
         }
     }
 
@@ -632,10 +653,10 @@ class OperatorIT {
 
             // Then
             assertTrue(pipe.getFirst().waitFor(DEADLINE));
-            assertEquals("19\n", run("group", "lag", "busy", "-o", "name").out());
+            assertEquals("19\n", runHere("group", "lag", "busy", "-o", "name").out());
         } finally {
             pipe.forEach(Process::destroy);
-            run("logout");
+            runHere("logout");
         }
     }
 
@@ -654,7 +675,7 @@ class OperatorIT {
             assertTrue(idle.err().contains("still lags by 1 record"), idle.err());
 
             // When a member of another topic joins and leaves, and the readers die
-            assertEquals(0, run("topic", "create", "beside-ended").code());
+            assertEquals(0, runHere("topic", "create", "beside-ended").code());
             assertEquals(
                     0,
                     run("consume", "beside-ended", "--group", "ending", "--idle", "1s")
@@ -666,12 +687,12 @@ class OperatorIT {
             }
 
             // Then
-            assertEquals("19\n", run("group", "lag", "ending", "-o", "name").out());
+            assertEquals("19\n", runHere("group", "lag", "ending", "-o", "name").out());
             assertEquals("1\n", run("group", "lag", "ending-jobs", "-o", "name").out());
         } finally {
             grouped.forEach(Process::destroy);
             shared.forEach(Process::destroy);
-            run("logout");
+            runHere("logout");
         }
     }
 
@@ -683,7 +704,7 @@ class OperatorIT {
             assertEquals(
                     0, run("consume", "trimmed", "--group", "behind", "-n", "3").code());
             assertEquals(
-                    0, run("topic", "trim", "trimmed", "--to", "10", "--yes").code());
+                    0, runHere("topic", "trim", "trimmed", "--to", "10", "--yes").code());
 
             // When
             var old = run("consume", "trimmed", "--group", "behind", "--from", "end", "--idle", "1s");
@@ -692,9 +713,9 @@ class OperatorIT {
             // Then
             assertEquals(10, old.out().lines().count(), old.err());
             assertEquals("", fresh.out());
-            assertEquals("0\n", run("group", "lag", "ahead", "-o", "name").out());
+            assertEquals("0\n", runHere("group", "lag", "ahead", "-o", "name").out());
         } finally {
-            run("logout");
+            runHere("logout");
         }
     }
 
@@ -716,7 +737,7 @@ class OperatorIT {
             assertEquals(40, Set.copyOf(all).size());
             assertTrue(all.size() <= 45, all::toString);
         } finally {
-            run("logout");
+            runHere("logout");
         }
     }
 
@@ -741,7 +762,7 @@ class OperatorIT {
             assertTrue(all.size() <= 1270, all.size() + " lines");
             assertEquals(0, stopped.getFirst().waitFor());
         } finally {
-            run("logout");
+            runHere("logout");
         }
     }
 }
