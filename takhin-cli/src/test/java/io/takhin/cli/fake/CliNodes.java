@@ -18,10 +18,18 @@ import java.util.Map;
 /** Runs the nodes of a {@link ProcessCluster} with {@code takhin serve}, and creates command lines for them. */
 public final class CliNodes {
 
-    /** Nodes have several data groups, whatever the number of cores, and new consumer groups start at once. */
+    /**
+     * Nodes have several data groups, whatever the number of cores, and new consumer groups start at once. The
+     * coordinators have few partitions, because each one is created, saved, restored and moved.
+     */
     public static final NodeSetup SERVE = new NodeSetup(
             () -> ProgramCommand.of(List.of("serve")),
-            Map.of("TAKHIN_RAFT_DATA_GROUPS", "3", "TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s"),
+            Map.of(
+                    "TAKHIN_RAFT_DATA_GROUPS", "3",
+                    "TAKHIN_GROUPS_INITIAL_REBALANCE_DELAY", "0s",
+                    "TAKHIN_GROUPS_OFFSETS_PARTITIONS", "8",
+                    "TAKHIN_GROUPS_SHARE_STATE_PARTITIONS", "8",
+                    "TAKHIN_TRANSACTIONS_PARTITIONS", "8"),
             new Polling(Duration.ofMinutes(2), Duration.ofMillis(200)),
             CliNodes::waitReady);
 
