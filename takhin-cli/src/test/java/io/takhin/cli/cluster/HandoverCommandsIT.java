@@ -45,6 +45,10 @@ class HandoverCommandsIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int PARTITIONS = 8;
+
+    /** Between two requests of a reader. Without it, the readers would take most of the CPU time from the nodes. */
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
     private static final long SEED = Long.getLong("takhin.seed", 1);
     private static final int ROUNDS = Integer.getInteger("takhin.rounds", 2);
     private static final List<String> GROUPS =
@@ -117,22 +121,24 @@ class HandoverCommandsIT {
         return count;
     }
 
-    private boolean listGroups() {
+    private boolean listGroups() throws InterruptedException {
         while (!ended) {
             var listed = call(AdminMethods.GROUP_LIST, new ConsumerGroupList.Request(null));
             assertEquals(
                     GROUPS,
                     listed.groups().stream().map(ConsumerGroupSummary::name).toList());
+            Pause.of(PAUSE);
         }
         return true;
     }
 
-    private boolean listTransactions() {
+    private boolean listTransactions() throws InterruptedException {
         while (!ended) {
             assertEquals(
                     List.of(),
                     call(AdminMethods.TRANSACTION_LIST, new TransactionList.Request())
                             .transactions());
+            Pause.of(PAUSE);
         }
         return true;
     }
@@ -157,6 +163,7 @@ class HandoverCommandsIT {
                         AdminMethods.TOPIC_TRIM,
                         new TopicTrim.Request("trimmed", List.of(partition), OffsetSpec.END, false));
                 assertEquals(offset + 1, reply.partitions().getFirst().after(), reply::toString);
+                Pause.of(PAUSE);
             }
         }
         return true;
