@@ -42,6 +42,9 @@ class AddedPartitionsIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
+        // A member of a share group gets an added partition with a heartbeat.
+        DAEMONS.environment(
+                Map.of("TAKHIN_GROUPS_HEARTBEAT_INTERVAL", "1s", "TAKHIN_GROUPS_ASSIGNMENT_INTERVAL", "0s"));
         DAEMONS.startVoters(directory, 1);
     }
 
