@@ -10,6 +10,7 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.ProgramCommand;
+import io.takhin.common.Pause;
 import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.testing.FakeProvider;
 import java.io.IOException;
@@ -243,6 +244,7 @@ class ProviderLoginIT {
                         assertEquals("" + number, reader.readLine());
                     }
                     endNs = Math.min(endNs, System.nanoTime() + TimeUnit.SECONDS.toNanos(25));
+                    Pause.of(Duration.ofMillis(50));
                 }
             }
             assertEquals(0, producer.waitFor());
