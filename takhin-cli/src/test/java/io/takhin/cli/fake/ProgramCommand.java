@@ -22,6 +22,11 @@ public final class ProgramCommand {
         return packaged.orElseGet(() -> of(CACHE.next(), words));
     }
 
+    /** The same without the start cache, so that the caller does not wait while the cache is being made. */
+    public static List<String> withoutCache(List<String> words) {
+        return of(new StartCache.ClassPath(System.getProperty("java.class.path"), List.of()), words);
+    }
+
     private static List<String> of(StartCache.ClassPath classPath, List<String> words) {
         var all = new ArrayList<>(classPath.options());
         all.addFirst(HEAP);

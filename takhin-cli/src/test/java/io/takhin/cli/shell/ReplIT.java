@@ -27,6 +27,9 @@ class ReplIT {
 
     private static final String PROMPT = "127.0.0.1:1 (unreachable)>";
 
+    /** This class runs first, while the other test process makes the start cache. */
+    private static final List<String> REPL = ProgramCommand.withoutCache(List.of("repl"));
+
     @TempDir
     private Path home;
 
@@ -45,7 +48,7 @@ class ReplIT {
                 // Ctrl-C signals all processes on the terminal while a command runs; this script must survive it.
                 "trap : INT\nexport HOME='" + home + "' TAKHIN_BOOTSTRAP=127.0.0.1:1 PAGER='echo paged: && head -1'\n"
                         + "cd \"$HOME\"\nunset NO_COLOR XDG_CACHE_HOME XDG_CONFIG_HOME XDG_STATE_HOME TAKHIN_CONTEXT\n"
-                        + "'" + String.join("' '", ProgramCommand.of(List.of("repl"))) + "'\n"
+                        + "'" + String.join("' '", REPL) + "'\n"
                         + "echo ended with $?\nread -r _\n");
         window.type("typed early"); // typed before the first prompt
         window.await(PROMPT + " typed early");
@@ -137,7 +140,7 @@ class ReplIT {
         // When
         Files.writeString(
                 home.resolve("again.sh"),
-                "TERM=no-such-term exec '" + String.join("' '", ProgramCommand.of(List.of("repl"))) + "'\n");
+                "TERM=no-such-term exec '" + String.join("' '", REPL) + "'\n");
         run("!clear; sh again.sh");
         window.enter("context list");
 
