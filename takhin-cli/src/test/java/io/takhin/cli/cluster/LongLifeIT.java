@@ -228,6 +228,7 @@ class LongLifeIT {
         do {
             Pause.of(Duration.ofSeconds(3));
             growth = footprint().growthSince(young, LongLifeIT::allowedGrowth);
+            System.out.println("not yet released: " + growth);
         } while (!growth.isEmpty() && System.nanoTime() - deadline < 0);
         System.out.println("growth: " + footprint().growthSince(young, _ -> NOISE));
         assertEquals(Map.of(), growth);
