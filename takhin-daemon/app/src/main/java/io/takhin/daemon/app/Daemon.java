@@ -23,6 +23,7 @@ import io.takhin.daemon.app.restore.UnfinishedRestore;
 import io.takhin.daemon.app.settings.AdminSettings;
 import io.takhin.daemon.app.settings.KafkaSecurity;
 import io.takhin.daemon.app.settings.LogOptions;
+import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.memory.MemoryBudget;
@@ -41,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -225,10 +227,15 @@ final class Daemon implements AutoCloseable {
      * @throws TakhinException if the directory belongs to another cluster or its content can't be opened
      */
     void open() {
-        start.run(this::openBackend);
+        open(UnaryOperator.identity());
     }
 
-    private void openBackend() {
+    /** Like {@link #open()}, for tests that change options of a cluster node which have no setting. */
+    void open(UnaryOperator<RaftOptions> adjustment) {
+        start.run(() -> openBackend(adjustment));
+    }
+
+    private void openBackend(UnaryOperator<RaftOptions> adjustment) {
         if (closed.get()) {
             return;
         }
@@ -241,7 +248,8 @@ final class Daemon implements AutoCloseable {
                 this::condition,
                 backup::deletable,
                 version,
-                security.certificates())) {
+                security.certificates(),
+                adjustment)) {
             backend.state("opening metadata");
             var progress = new LogLoadProgress(backend::state);
             if (withConsensus) {

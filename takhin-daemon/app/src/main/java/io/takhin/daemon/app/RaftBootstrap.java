@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ final class RaftBootstrap implements AutoCloseable {
     private final RetentionLimit retention;
     private final String version;
     private final NodeCertificates certificates;
+    private final UnaryOperator<RaftOptions> adjustment;
     private @Nullable ClusterKey key;
     private @Nullable PeerPort port;
 
@@ -71,7 +73,8 @@ final class RaftBootstrap implements AutoCloseable {
             Supplier<NodeCondition> condition,
             RetentionLimit retention,
             String version,
-            NodeCertificates certificates) {
+            NodeCertificates certificates,
+            UnaryOperator<RaftOptions> adjustment) {
         this.configuration = configuration;
         this.settings = new RaftNodeConfig(configuration);
         this.rules = rules;
@@ -82,6 +85,7 @@ final class RaftBootstrap implements AutoCloseable {
         this.retention = retention;
         this.version = version;
         this.certificates = certificates;
+        this.adjustment = adjustment;
     }
 
     /**
@@ -240,6 +244,6 @@ final class RaftBootstrap implements AutoCloseable {
     }
 
     private RaftOptions options(Path data) throws IOException {
-        return settings.options(data, certificates);
+        return adjustment.apply(settings.options(data, certificates));
     }
 }

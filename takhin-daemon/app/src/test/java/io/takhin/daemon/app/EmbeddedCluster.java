@@ -24,6 +24,7 @@ import io.takhin.daemon.app.certificate.ClusterKey;
 import io.takhin.daemon.app.logging.DaemonLog;
 import io.takhin.daemon.app.logging.JsonLineEncoder;
 import io.takhin.daemon.app.logging.RecentLog;
+import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
@@ -54,6 +55,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -76,8 +78,16 @@ final class EmbeddedCluster extends TestCluster implements AutoCloseable {
 
     private static final String KEY = "cluster.pem";
 
+    /**
+     * The lease is still twice as long as the interval of its renewal. Leaders are balanced no earlier than usual,
+     * because that would only add transfers.
+     */
+    private static final RaftOptions.Waits SHORT_WAITS = new RaftOptions.Waits(
+            Duration.ofSeconds(4), Duration.ofSeconds(2), Duration.ofMillis(500), Duration.ofSeconds(10));
+
     private final Path directory;
     private final int count;
+    private final UnaryOperator<RaftOptions> adjustment;
     private final ByteArrayOutputStream log = new ByteArrayOutputStream();
     private final StringBuilder checkedLog = new StringBuilder();
     private final Map<Integer, Daemon> running = new ConcurrentSkipListMap<>();
@@ -85,10 +95,21 @@ final class EmbeddedCluster extends TestCluster implements AutoCloseable {
 
     /** Chooses addresses for the initial voters from 1 on, without starting them. */
     EmbeddedCluster(Path directory, int count) {
+        this(directory, count, UnaryOperator.identity());
+    }
+
+    /** The same with a change to the options of each node. */
+    EmbeddedCluster(Path directory, int count, UnaryOperator<RaftOptions> adjustment) {
         super(id -> data(directory, id), new Polling(TIMEOUT, Duration.ofMillis(100)));
         this.directory = directory;
         this.count = count;
+        this.adjustment = adjustment;
         environment.put("TAKHIN_RAFT_DATA_GROUPS", "1");
+    }
+
+    /** Creates a cluster that reports lost entries, recovers, and gives replicas to returning nodes sooner. */
+    static EmbeddedCluster withShortWaits(Path directory, int count) {
+        return new EmbeddedCluster(directory, count, options -> options.withWaits(SHORT_WAITS));
     }
 
     int[] ids() {
@@ -191,7 +212,7 @@ final class EmbeddedCluster extends TestCluster implements AutoCloseable {
 
     private void open(int id, Daemon daemon) {
         try {
-            daemon.open();
+            daemon.open(adjustment);
             daemon.onEnd(() -> Thread.ofPlatform().daemon().name("exit-" + id).start(() -> exit(id, daemon)));
         } catch (TakhinException e) {
             refuse(id, daemon, e);

@@ -141,7 +141,7 @@ public final class RaftBackend implements Backend {
                 threads,
                 ports.clock(),
                 ports.producerState(),
-                options.tuning().silenceMax());
+                options.tuning().waits().lease());
         this.links = new RaftPeerLink(groups.metadata(), peers, registry);
         this.catchUp = new StartupCatchUp(
                 groups,

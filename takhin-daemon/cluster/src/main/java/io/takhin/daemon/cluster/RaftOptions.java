@@ -80,6 +80,23 @@ public record RaftOptions(
                 tls);
     }
 
+    /** A copy with other waiting times. */
+    public RaftOptions withWaits(Waits waits) {
+        return new RaftOptions(
+                nodeId,
+                listen,
+                raft,
+                clusterId,
+                clusterIdConfigured,
+                dataGroups,
+                initialVoters,
+                directory,
+                replicationFactor,
+                partitions,
+                tuning.withWaits(waits),
+                tls);
+    }
+
     /** The settings of the node's Raft server. */
     public RaftNodeOptions server() {
         return new RaftNodeOptions(
@@ -97,6 +114,26 @@ public record RaftOptions(
     public InetSocketAddress listenAddress() {
         int colon = listen.lastIndexOf(':');
         return new InetSocketAddress(listen.substring(0, colon), Integer.parseInt(listen.substring(colon + 1)));
+    }
+
+    /**
+     * Waiting times that have no setting. Only tests change them.
+     *
+     * @param lease how long a node acknowledges entries after its last contact with the metadata leader. A recovery
+     *     waits for the leases of the lost nodes to expire
+     * @param election how long a Raft group must be without a leader before a suspect log is reported. The other voters
+     *     may elect a leader without that log, which takes less time
+     * @param steadyForReplicas how long a node that was unreachable must have been back before records are copied to it
+     * @param steadyForLeadership how long a node must have been reachable before leadership moves to it, so that
+     *     unstable nodes do not become leaders
+     */
+    public record Waits(Duration lease, Duration election, Duration steadyForReplicas, Duration steadyForLeadership) {
+
+        /** The lease lasts three times as long as a node may be silent, so that it outlasts elections. */
+        static Waits usual(Duration silenceMax) {
+            return new Waits(
+                    silenceMax.multipliedBy(3), Duration.ofSeconds(4), Duration.ofSeconds(3), Duration.ofSeconds(10));
+        }
     }
 
     /**
@@ -122,10 +159,57 @@ public record RaftOptions(
             long segmentBytes,
             long entriesKept,
             Duration replaceAfter,
-            long copiedBytesPerSecond) {
+            long copiedBytesPerSecond,
+            Waits waits) {
+
+        /** Creates a tuning with the usual waiting times. */
+        public Tuning(
+                Duration electionMin,
+                Duration electionMax,
+                Duration snapshotInterval,
+                long snapshotBytes,
+                Duration retentionInterval,
+                Duration producerExpiry,
+                long segmentBytes,
+                long entriesKept,
+                Duration replaceAfter,
+                long copiedBytesPerSecond) {
+            this(
+                    electionMin,
+                    electionMax,
+                    snapshotInterval,
+                    snapshotBytes,
+                    retentionInterval,
+                    producerExpiry,
+                    segmentBytes,
+                    entriesKept,
+                    replaceAfter,
+                    copiedBytesPerSecond,
+                    Waits.usual(silenceFor(electionMax)));
+        }
+
+        /** A copy with other waiting times. */
+        public Tuning withWaits(Waits other) {
+            return new Tuning(
+                    electionMin,
+                    electionMax,
+                    snapshotInterval,
+                    snapshotBytes,
+                    retentionInterval,
+                    producerExpiry,
+                    segmentBytes,
+                    entriesKept,
+                    replaceAfter,
+                    copiedBytesPerSecond,
+                    other);
+        }
 
         /** How long a node may be silent before it counts as unreachable: 3 s, or more with slower elections. */
         public Duration silenceMax() {
+            return silenceFor(electionMax);
+        }
+
+        private static Duration silenceFor(Duration electionMax) {
             return Duration.ofMillis(Math.max(SILENCE_MIN.toMillis(), 2 * electionMax.toMillis()));
         }
 

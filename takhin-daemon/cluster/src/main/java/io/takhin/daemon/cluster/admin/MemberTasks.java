@@ -132,9 +132,10 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.groups = groups;
         this.metadata = new MetadataClient(groups.metadata());
         var clock = ports.clock();
+        var waits = options.tuning().waits();
         this.lag = new FollowerLag(groups);
         this.applyLag = new ApplyLag(groups);
-        this.lostEntries = new LostEntries(groups, peers, options.directory());
+        this.lostEntries = new LostEntries(groups, peers, options.directory(), waits.election());
         this.removal = new RemovalDetector(groups.metadata(), options, registry);
         this.splitBrain = new SplitBrainDetector(registry.identity(), peers);
         this.monitor =
@@ -150,8 +151,10 @@ public final class MemberTasks implements TopicChanges.Placement {
                 ids,
                 peers,
                 options.tuning().replaceAfter(),
+                waits.steadyForReplicas(),
                 this::status);
-        this.balancer = new LeaderBalancer(groups, monitor, applyLag, successors, metadata, ports.condition(), clock);
+        this.balancer = new LeaderBalancer(
+                groups, monitor, applyLag, successors, metadata, ports.condition(), clock, waits.steadyForLeadership());
         this.joinClient = new JoinClient(
                 ids,
                 groups.metadata(),

@@ -41,17 +41,12 @@ public final class LostEntries {
 
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
-    /**
-     * A suspect log is reported only after this time without a leader. The other voters may elect a leader without this
-     * node, which takes less time.
-     */
-    private static final long ELECTION_MS = 4000;
-
     private static final String ACCEPTANCE = "run takhin recover";
 
     private final RaftGroups groups;
     private final Peers peers;
     private final Path directory;
+    private final long electionMs;
 
     /**
      * The voters that the last reports named. They are kept because this node may have lost a configuration entry. Only
@@ -61,11 +56,16 @@ public final class LostEntries {
 
     private volatile Map<String, Health.Reason> problems = Map.of();
 
-    /** Creates an instance for the node with this data directory. */
-    public LostEntries(RaftGroups groups, Peers peers, Path directory) {
+    /**
+     * Creates an instance for the node with this data directory.
+     *
+     * @param election how long a Raft group must be without a leader before its suspect log is reported
+     */
+    public LostEntries(RaftGroups groups, Peers peers, Path directory, Duration election) {
         this.groups = groups;
         this.peers = peers;
         this.directory = directory;
+        this.electionMs = election.toMillis();
     }
 
     /** The problems that the last run has found. Thread-safe. */
@@ -105,7 +105,7 @@ public final class LostEntries {
                                     .toList());
                     log.suspectedLoss()
                             .flatMap(suspectedLoss -> review(group, log, suspectedLoss, reports))
-                            .filter(_ -> group.leaderlessMs() >= ELECTION_MS)
+                            .filter(_ -> group.leaderlessMs() >= electionMs)
                             .ifPresent(
                                     text -> found.putIfAbsent(group.name(), Problem.RAFT_LOG_INCOMPLETE.reason(text)));
                 })));

@@ -18,11 +18,10 @@ public final class MetadataLease {
     private final Duration duration;
     private final long startNanos;
 
-    /** The lease lasts three times as long as a node may be silent, so that it outlasts elections. */
-    MetadataLease(RaftGroupMember<MetadataGroup> metadata, Duration silenceMax) {
+    MetadataLease(RaftGroupMember<MetadataGroup> metadata, Duration duration) {
         this.metadata = metadata;
         this.time = metadata.time();
-        this.duration = silenceMax.multipliedBy(3);
+        this.duration = duration;
         this.startNanos = time.nanoTime();
     }
 

@@ -65,7 +65,7 @@ public final class RaftGroups {
             NodeThreads threads,
             Clock clock,
             StateLimit producerState,
-            Duration silenceMax) {
+            Duration leaseDuration) {
         this.node = node;
         this.time = peers.time();
         this.producers = new ProducerMemory(
@@ -75,7 +75,7 @@ public final class RaftGroups {
                         .toList(),
                 time::nanoTime);
         this.metadata = new RaftGroupMember<>(replicas.metadata(), node, peers);
-        this.lease = new MetadataLease(metadata, silenceMax);
+        this.lease = new MetadataLease(metadata, leaseDuration);
         this.members = replica -> new DataGroupMember(
                 replica,
                 node,

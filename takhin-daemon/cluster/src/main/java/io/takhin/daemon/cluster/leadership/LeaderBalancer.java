@@ -44,12 +44,6 @@ public final class LeaderBalancer {
     public static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * How long a node must have been reachable before leadership moves to it, so that unstable nodes do not become
-     * leaders.
-     */
-    private static final long STEADY_MS = 10_000;
-
-    /**
      * How long after its start a node may lead without serving clients. In a new cluster, no node serves clients before
      * there is a leader.
      */
@@ -68,11 +62,17 @@ public final class LeaderBalancer {
     private final MetadataClient metadata;
     private final Supplier<NodeCondition> condition;
     private final Clock clock;
+    private final long steadyForLeadershipMs;
 
     /** Used by the thread that balances. */
     private final ElectionRate elections = new ElectionRate();
 
-    /** Balances the Raft groups of a node; {@code condition} returns the current condition of that node. */
+    /**
+     * Balances the Raft groups of a node.
+     *
+     * @param condition returns the current condition of that node
+     * @param steady how long a node must have been reachable before leadership moves to it
+     */
     public LeaderBalancer(
             RaftGroups groups,
             MemberMonitor monitor,
@@ -80,7 +80,8 @@ public final class LeaderBalancer {
             Successors successors,
             MetadataClient metadata,
             Supplier<NodeCondition> condition,
-            Clock clock) {
+            Clock clock,
+            Duration steady) {
         this.condition = condition;
         this.groups = groups;
         this.monitor = monitor;
@@ -88,6 +89,7 @@ public final class LeaderBalancer {
         this.successors = successors;
         this.metadata = metadata;
         this.clock = clock;
+        this.steadyForLeadershipMs = steady.toMillis();
     }
 
     /** Transfers the groups that another node should lead. Blocks meanwhile; one thread at a time calls it. */
@@ -117,7 +119,7 @@ public final class LeaderBalancer {
             } else if (!isPaused() && !unsteady && group instanceof DataGroupMember data && !isMoving(data)) {
                 preferred(group)
                         .filter(to ->
-                                to != self() && candidates(group, STEADY_MS).contains(to) && isComplete(to, group))
+                                to != self() && candidates(group, steadyForLeadershipMs).contains(to) && isComplete(to, group))
                         .ifPresent(to -> toPreferred.put(group, successors.first(group, List.of(to))));
             }
         }

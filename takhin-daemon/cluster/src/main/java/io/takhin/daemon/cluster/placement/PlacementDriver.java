@@ -36,21 +36,20 @@ public final class PlacementDriver {
 
     private static final Logger LOG = LoggerFactory.getLogger(PlacementDriver.class);
 
-    /** How long a node that was unreachable must have been back before records are copied to it. */
-    private static final long STEADY_MS = 3_000;
-
     private final RaftGroups groups;
     private final MemberMonitor monitor;
     private final DataGroupLocations locations;
     private final MetadataClient metadata;
     private final HandoverRunner handovers;
     private final Duration replaceAfter;
+    private final long steadyMs;
     private final Supplier<NodeStatus> own;
 
     /**
      * Places the groups of a node's cluster.
      *
      * @param replaceAfter how long a node is unreachable before its replicas are re-created on others
+     * @param steady how long a node that was unreachable must have been back before records are copied to it
      * @param own the status that this node reports
      */
     public PlacementDriver(
@@ -61,6 +60,7 @@ public final class PlacementDriver {
             RaftGroupIds ids,
             Peers peers,
             Duration replaceAfter,
+            Duration steady,
             Supplier<NodeStatus> own) {
         this.handovers = new HandoverRunner(new HandoverRequests(locations, groups, ids, peers));
         this.groups = groups;
@@ -68,6 +68,7 @@ public final class PlacementDriver {
         this.locations = locations;
         this.metadata = metadata;
         this.replaceAfter = replaceAfter;
+        this.steadyMs = steady.toMillis();
         this.own = own;
     }
 
@@ -200,7 +201,7 @@ public final class PlacementDriver {
         if (!monitor.alive(id)) {
             return monitor.silentMs(id) > replaceAfter.toMillis() ? State.LOST : State.UNREACHABLE;
         }
-        return (!monitor.hasReturned(id) || monitor.steadyMs(id) >= STEADY_MS) && monitor.canLead(id)
+        return (!monitor.hasReturned(id) || monitor.steadyMs(id) >= steadyMs) && monitor.canLead(id)
                 ? State.USABLE
                 : State.STARTING;
     }
