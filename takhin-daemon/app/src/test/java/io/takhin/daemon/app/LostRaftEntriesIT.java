@@ -59,7 +59,7 @@ class LostRaftEntriesIT {
     private AdvisedSteps steps;
 
     private void create(int nodes) {
-        cluster = new EmbeddedCluster(directory, nodes);
+        cluster = EmbeddedCluster.withShortWaits(directory, nodes);
         writes = new AcknowledgedWrites(cluster);
         steps = new AdvisedSteps(cluster);
     }
