@@ -50,7 +50,7 @@ class SecondFoundingIT {
 
     @Test
     void theyServeNobodyAndRejoinByThemselvesOnceTheSurvivorIsRecovered() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 2)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 2)) {
             // Given
             var writes = grow(cluster, Key.SAME);
             wipe(cluster);
@@ -79,7 +79,7 @@ class SecondFoundingIT {
     @ParameterizedTest
     @EnumSource(names = {"NEVER_HAD_ONE", "SAME", "LOST"})
     void aClusterThatWasFoundedWhileTheSurvivorWasDownYieldsAlsoAfterARestart(Key key) throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 1)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 1)) {
             // Given
             grow(cluster, key);
             cluster.stop(2);
@@ -110,7 +110,7 @@ class SecondFoundingIT {
 
     @Test
     void foundersThatTheEarlierClusterNoLongerCallsYieldToo() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 3)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 3)) {
             // Given
             grow(cluster, Key.NEVER_HAD_ONE);
             for (var id : List.of("2", "3")) {
@@ -133,7 +133,7 @@ class SecondFoundingIT {
 
     @Test
     void aFounderWithAnotherKeyServesNobody() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 1)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 1)) {
             // Given
             grow(cluster, Key.ANOTHER);
             wipe(cluster);
@@ -149,7 +149,7 @@ class SecondFoundingIT {
 
     @Test
     void nodesThatAwaitInitFoundOneClusterForEachInit() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 2)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 2)) {
             cluster.set("TAKHIN_RAFT_AWAIT_INIT", "true");
             var clusterIds = new HashSet<String>();
             for (int founding = 0; founding < 2; founding++) {
@@ -179,7 +179,7 @@ class SecondFoundingIT {
 
     @Test
     void aVoterThatWaitedWithoutItsVolumeIsRecognizedOnceThatIsMounted() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 2)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 2)) {
             // Given
             cluster.form();
             var writes = new AcknowledgedWrites(cluster);
@@ -206,7 +206,7 @@ class SecondFoundingIT {
 
     @Test
     void aNodeWithATokenJoinsAlthoughItIsItsOwnInitialVoter() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 1)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 1)) {
             // Given
             cluster.formWithKey();
             var token = cluster.call(1, SecurityMethods.JOIN_TOKEN, new JoinTokenCreate.Request(2, false));
