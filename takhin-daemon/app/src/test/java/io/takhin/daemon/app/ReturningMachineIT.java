@@ -31,7 +31,7 @@ class ReturningMachineIT {
 
     @Test
     void exitsIfItsIdWasGivenToAnotherMachineAndCanThenBeAddedAsAdvised() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 3)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 3)) {
             // Given
             cluster.form();
             new AcknowledgedWrites(cluster).write(0);
@@ -54,7 +54,7 @@ class ReturningMachineIT {
 
     @Test
     void aSuccessorWithTheOldListOfInitialVotersJoinsAtItsOwnAddress() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 3)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 3)) {
             // Given
             cluster.formWithKey();
             cluster.stop(3);
@@ -71,7 +71,7 @@ class ReturningMachineIT {
 
     @Test
     void aRestoredImageExitsBeforeItElectsANodeThatLacksRecords() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 3)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 3)) {
             // Given records that only the nodes 1 and 2 have
             cluster.form();
             var writes = new AcknowledgedWrites(cluster);
@@ -103,7 +103,7 @@ class ReturningMachineIT {
 
     @Test
     void theOldMachineOfANodeThatHasMovedExitsAndDoesNotBlockItsRestart() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 3)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 3)) {
             // Given
             cluster.form();
             cluster.stop(3);
@@ -127,7 +127,7 @@ class ReturningMachineIT {
 
     @Test
     void exitsIfItWasKilledBeforeItNoticedItsRemoval() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 1)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 1)) {
             // Given
             cluster.form();
             cluster.start(2);
@@ -148,7 +148,7 @@ class ReturningMachineIT {
 
     @Test
     void exitsIfOnlyASuccessorAnswersAtAnAddressThatItKnows() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 3)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 3)) {
             // Given
             cluster.form();
             cluster.stop(3);
@@ -170,7 +170,7 @@ class ReturningMachineIT {
 
     @Test
     void bothSidesReportItIfARemovedNodeWasRecoveredWhileTheOthersWereDown() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 3)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 3)) {
             // Given
             cluster.form();
             cluster.stop(3);
@@ -197,7 +197,7 @@ class ReturningMachineIT {
 
     @Test
     void addingTheNodeOfAnotherClusterIsAConflictAndDisturbsNeither() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 1)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 1)) {
             // Given
             cluster.form();
             cluster.startAsOnlyVoter(2);
