@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
-import io.takhin.common.admin.client.Endpoint;
-import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.cluster.ClusterRecover;
 import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.admin.member.NodeAdd;
@@ -21,11 +19,9 @@ import io.takhin.daemon.cluster.Recoveries;
 import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.PendingRecovery;
 import io.takhin.daemon.core.metadata.MetadataMachine;
-import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -53,20 +49,20 @@ class RecoveryIT {
     @Test
     void continuesWithOneOfThreeNodesAndKeepsTheOthersOut() throws Exception {
         var volume = volume();
-        try (var cluster = new ProcessCluster(directory, 3)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 3)) {
             // Given: Raft logs on another file system, and the lost nodes have a topic that the survivor lacks
+            cluster.set("TAKHIN_RAFT_DATA_GROUPS", "3");
             for (int id = 1; id <= 3; id++) {
                 cluster.set("TAKHIN_RAFT_DIR", volume.resolve("" + id).toString());
-                cluster.startAgain(id, 1, 2, 3);
+                cluster.startAsInitialVoter(id);
             }
             cluster.set("TAKHIN_RAFT_DIR", "");
-            cluster.await("node 2 ready", () -> cluster.health(2).ready());
+            cluster.awaitReady(1, 2, 3);
             create(cluster, 2, "early", 3);
-            cluster.kill(2);
+            cluster.stop(2);
             cluster.await("a leader without node 2", () -> cluster.health(1).ready());
             create(cluster, 1, "late", 3);
-            cluster.kill(1);
-            cluster.kill(3);
+            cluster.stop(1, 3);
             Files.writeString(
                     Files.createDirectories(cluster.data(1).resolve("logs/records"))
                             .resolve("0.log"),
@@ -76,20 +72,20 @@ class RecoveryIT {
             cluster.start(2);
 
             // When
-            var plan = Recoveries.run(request -> recover(cluster.data(2), request));
-            cluster.start(1);
-            cluster.start(3);
+            var plan = Recoveries.run(request -> cluster.recover(2, request));
+            cluster.start(1, 3);
             for (int id : List.of(1, 3)) {
-                cluster.await(
-                        "the fencing of node " + id,
-                        () -> Files.exists(cluster.data(id).resolve(RemovedMark.FILE)));
-                cluster.kill(id);
+                cluster.await("the fencing of node " + id, () -> cluster.refusal(id).isPresent());
+                assertTrue(Files.exists(cluster.data(id).resolve(RemovedMark.FILE)));
             }
             var members = cluster.call(2, AdminMethods.NODE_LIST, new NodeList.Request());
             var unforced =
                     assertThrows(TakhinException.class, () -> DirectoryReset.reset(cluster.data(1), false, false));
             DirectoryReset.reset(cluster.data(1), true, false);
-            cluster.startNewcomer(1);
+            cluster.start(1);
+            cluster.await(
+                    "node 1 waits to be added",
+                    () -> cluster.health(1).reasons().toString().contains("waiting to be added"));
             cluster.call(2, AdminMethods.NODE_ADD, new NodeAdd.Request("1", cluster.raft(1), false, false, false));
             create(cluster, 2, "late", 2);
             var verified = cluster.call(2, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request());
@@ -112,7 +108,7 @@ class RecoveryIT {
 
     @Test
     void continuesWithTheNewestLogsOfTwoOfFiveNodesWhicheverIsAsked() throws Exception {
-        try (var cluster = new EmbeddedCluster(directory, 5)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 5)) {
             // Given: node 1 has missed a topic
             cluster.form();
             cluster.stop(1);
@@ -144,14 +140,7 @@ class RecoveryIT {
         }
     }
 
-    private static ClusterRecover.Reply recover(Path data, ClusterRecover.Request request) {
-        try (var local = new HttpAdminClient(
-                List.of(new Endpoint(data.resolve("admin.sock").toString(), 0)))) {
-            return local.call(AdminMethods.CLUSTER_RECOVER, request, Duration.ofSeconds(30));
-        }
-    }
-
-    private static long newProducerId(ProcessCluster cluster) throws Exception {
+    private static long newProducerId(EmbeddedCluster cluster) throws Exception {
         Map<String, Object> settings = Map.of("bootstrap.servers", cluster.kafka(2));
         var partition = new TopicPartition("late", 0);
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
@@ -162,7 +151,7 @@ class RecoveryIT {
         }
     }
 
-    private static void create(ProcessCluster cluster, int node, String topic, int replicas) {
+    private static void create(EmbeddedCluster cluster, int node, String topic, int replicas) {
         cluster.call(
                 node, AdminMethods.TOPIC_CREATE, new TopicCreate.Request(topic, 2, replicas, Map.of(), false, false));
     }
