@@ -20,6 +20,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.recovery.DirectoryReset;
+import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -207,9 +208,10 @@ class MembershipIT {
 
     @Test
     void movesLeadersWhereTheyAreWantedAndGoesBackAtTheDeadline() throws Exception {
-        try (var cluster = new ProcessCluster(directory, 4)) {
+        try (var cluster = new EmbeddedCluster(directory, 3)) {
             // Given
-            cluster.startVoters(1, 2, 3);
+            cluster.set("TAKHIN_RAFT_DATA_GROUPS", "3");
+            cluster.form();
 
             // When
             cluster.call(1, AdminMethods.LEADER_TRANSFER, new LeaderTransfer.Request("2", false));
@@ -238,9 +240,10 @@ class MembershipIT {
 
     @Test
     void givesEachNodeItsLeadersAndANodeThatReturnsToo() throws Exception {
-        try (var cluster = new ProcessCluster(directory, 3)) {
+        try (var cluster = new EmbeddedCluster(directory, 3, MembershipIT::balancingEarly)) {
             // Given
-            cluster.startVoters(1, 2, 3);
+            cluster.set("TAKHIN_RAFT_DATA_GROUPS", "3");
+            cluster.form();
             cluster.await(
                     "each node leads a data group", () -> leadersOfData(cluster).equals(Set.of("1", "2", "3")));
             // When
@@ -252,7 +255,13 @@ class MembershipIT {
         }
     }
 
-    private static Set<String> leadersOfData(ProcessCluster cluster) {
+    private static RaftOptions balancingEarly(RaftOptions options) {
+        var usual = options.tuning().waits();
+        return options.withWaits(new RaftOptions.Waits(
+                usual.lease(), usual.election(), usual.steadyForReplicas(), Duration.ofSeconds(2)));
+    }
+
+    private static Set<String> leadersOfData(EmbeddedCluster cluster) {
         return cluster.call(1, AdminMethods.LEADER_SHOW, new LeaderShow.Request()).groups().stream()
                 .filter(group -> group.group().startsWith("data"))
                 .map(group -> String.valueOf(group.leader()))
@@ -274,7 +283,7 @@ class MembershipIT {
                         "delivery.timeout.ms",
                         120_000,
                         "linger.ms",
-                        20,
+                        50,
                         "metadata.max.age.ms",
                         1_000),
                 new StringSerializer(),
