@@ -15,6 +15,7 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.app.recovery.DirectoryReset;
 import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.harness.ProcessCluster;
+import io.takhin.daemon.harness.TestCluster;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -105,21 +106,24 @@ class WipedVoterIT {
 
     @Test
     void aClusterFormsAsAdvisedAfterItsInitialVotersWereCorrected() throws Exception {
-        try (var cluster = new ProcessCluster(directory, 3)) {
+        try (var cluster = new EmbeddedCluster(directory, 2)) {
             // Given
-            cluster.startAgain(1, 1, 3);
+            cluster.set("TAKHIN_RAFT_INITIAL_VOTERS", "1@" + cluster.raft(1) + ",3@" + cluster.raft(3));
+            cluster.start(1);
             cluster.await("node 1 waits", () -> reasons(cluster, 1).contains("no answer yet from 3"));
             assertFalse(reasons(cluster, 1).contains("node reset"));
-            cluster.kill(1);
+            cluster.stop(1);
 
             // When
-            cluster.startAgain(1, 1, 2);
+            cluster.set("TAKHIN_RAFT_INITIAL_VOTERS", "1@" + cluster.raft(1) + ",2@" + cluster.raft(2));
+            cluster.start(1);
 
             // Then
             cluster.await("the advice", () -> reasons(cluster, 1).contains("takhin node reset --force"));
-            cluster.kill(1);
+            cluster.stop(1);
             var _ = DirectoryReset.reset(cluster.data(1), true, false);
-            cluster.startVoters(1, 2);
+            cluster.start(1, 2);
+            cluster.awaitReady(1, 2);
         }
     }
 
@@ -238,7 +242,7 @@ class WipedVoterIT {
                 verified::toString);
     }
 
-    private static String reasons(ProcessCluster cluster, int id) {
+    private static String reasons(TestCluster cluster, int id) {
         return cluster.health(id).reasons().toString();
     }
 
