@@ -4,7 +4,6 @@ import static io.takhin.common.admin.security.SecurityMethods.CA_CREATE;
 import static io.takhin.common.admin.security.SecurityMethods.NODE_TLS_REQUIRE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethod;
@@ -23,7 +22,6 @@ import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.SecurityStatus;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
-import io.takhin.daemon.app.certificate.ClusterKey;
 import io.takhin.daemon.app.recovery.DirectoryReset;
 import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
@@ -34,7 +32,6 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,32 +61,24 @@ class ClusterTlsIT {
 
     @Test
     void startsWithAKeyAdmitsNodesByTokenAndKeyAndRefusesPlainPeers() throws Exception {
-        try (var cluster = new ProcessCluster(directory, 3)) {
+        try (var cluster = EmbeddedCluster.withShortWaits(directory, 2)) {
             // Given
-            var key = secret("cluster.pem", ClusterKey.create().text());
             cluster.set("TAKHIN_KAFKA_PROTOCOL", "ssl");
-            var voters = "1@" + cluster.raft(1) + ",2@" + cluster.raft(2);
-            for (int id : new int[] {1, 2}) {
-                cluster.start(id, "--initial-voters", voters, "--cluster-key-file", key.toString());
-            }
-            cluster.await(
-                    "two nodes",
-                    () -> cluster.health(1).ready() && cluster.health(2).ready());
-            cluster.await("TLS", () -> status(cluster, 1).nodeTls() == SecurityStatus.NodeTls.REQUIRED);
+            cluster.formWithKey();
 
             // When: a node with another protocol tries to join
             var token = cluster.call(1, SecurityMethods.JOIN_TOKEN, new JoinTokenCreate.Request(3, false));
-            var join = secret("join", token.token()).toString();
             cluster.set("TAKHIN_KAFKA_PROTOCOL", "plaintext");
-            cluster.start(3, "--join-file", join);
+            cluster.startWithToken(3, token.token());
 
             // Then
-            assertNotEquals(0, cluster.exit(3));
-            assertTrue(cluster.log(3).contains("node 3 serves Kafka clients with plaintext"), cluster.log(3));
+            cluster.await("the refusal of node 3", () -> cluster.refusal(3).isPresent());
+            var refusal = cluster.refusal(3).orElseThrow().toString();
+            assertTrue(refusal.contains("node 3 serves Kafka clients with plaintext"), refusal);
 
             // When: it uses the same token with the members' protocol
             cluster.set("TAKHIN_KAFKA_PROTOCOL", "ssl");
-            cluster.start(3, "--join-file", join);
+            cluster.startWithToken(3, token.token());
 
             // Then
             cluster.await("a third voter", () -> cluster.health(1).voters() == 3);
@@ -124,15 +113,16 @@ class ClusterTlsIT {
             // When: a removed node returns with its old directory, as a pod that is scaled down and up
             cluster.call(1, AdminMethods.NODE_REMOVE, new NodeRemove.Request("3", false, false));
             cluster.start(3);
-            cluster.exit(3);
+            cluster.await("the exit of node 3", () -> cluster.refusal(3).isPresent());
             var mark = Files.readString(cluster.data(3).resolve("removed.json"));
             DirectoryReset.reset(cluster.data(3), false, false);
-            cluster.start(3, "--initial-voters", voters, "--cluster-key-file", key.toString());
+            cluster.resumeLog();
+            cluster.startAsInitialVoter(3);
 
             // Then
             assertTrue(mark.contains("\"copied\":true,\"returned\":true"), mark);
             cluster.await("a third voter again", () -> cluster.health(1).voters() == 3);
-            assertFalse(cluster.log(1).contains("PRIVATE KEY"), "a key is in the log");
+            assertFalse(cluster.log().contains("PRIVATE KEY"), "a key is in the log");
         }
     }
 
@@ -201,12 +191,7 @@ class ClusterTlsIT {
         admin.call(SecurityMethods.ACL_ALTER, new AclAlter.Request(acls, List.of(), false), AWAIT_TIMEOUT);
     }
 
-    private Path secret(String name, String text) throws IOException {
-        var file = Files.writeString(directory.resolve(name), text);
-        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-    }
-
-    private static SecurityStatus status(ProcessCluster cluster, int id) {
+    private static SecurityStatus status(EmbeddedCluster cluster, int id) {
         return cluster.call(id, SecurityMethods.SECURITY_STATUS, new SecurityStatus.Request());
     }
 

@@ -3,6 +3,7 @@ package io.takhin.daemon.app;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
@@ -59,6 +60,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -411,6 +413,17 @@ final class EmbeddedCluster extends TestCluster implements AutoCloseable {
         checkedLog.setLength(0);
         var found = STACK_TRACE.matcher(text);
         assertFalse(found.find(), found::group);
+    }
+
+    /** The log of all nodes since the last {@link #assertNoStackTrace}, without that of shutdowns. */
+    String log() {
+        return checkedLog.append(printLog()).toString();
+    }
+
+    /** Turns the log on again after a command for a stopped node has turned it off. */
+    void resumeLog() {
+        var context = (LoggerContext) LoggerFactory.getILoggerFactory();
+        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
     }
 
     /** Moves the log to the output of the test, and returns it. */
