@@ -231,7 +231,7 @@ class PlacementIT {
 
     @Test
     void aDataGroupThatHasLostItsMajorityContinuesWithOneNode() throws Exception {
-        try (var cluster = RaftCluster.start(directory, 5, 5)) {
+        try (var cluster = RaftCluster.start(directory, 5, 5, withShortLease())) {
             // Given
             var topic = create(cluster, "orders", 10);
             awaitPlaced(cluster, topic, 5);
@@ -322,7 +322,7 @@ class PlacementIT {
 
     @Test
     void aSurvivorThatMissedASplitContinuesBothDataGroupsWithItsRecords() throws Exception {
-        try (var cluster = RaftCluster.start(directory, 5, 5)) {
+        try (var cluster = RaftCluster.start(directory, 5, 5, withShortLease())) {
             // Given
             var topic = create(cluster, "orders", 10);
             awaitPlaced(cluster, topic, 5);
@@ -428,6 +428,8 @@ class PlacementIT {
         try (var cluster = RaftCluster.start(directory, 5, 5)) {
             // Given
             awaitPlaced(cluster, create(cluster, "orders", 10), 5);
+            // A later transfer of leadership to a node that has stopped would wait for its timeout.
+            cluster.nodes().values().forEach(RaftBackend::handOver);
             List.of(1, 2, 3, 4, 5).forEach(cluster::stop);
 
             // When
@@ -562,6 +564,14 @@ class PlacementIT {
             assertInstanceOf(
                     Outcome.Rejected.class, node.read(id, Records.readAt(1)).join());
         }
+    }
+
+    /** A recovery waits for the leases of the lost nodes. This lease still outlasts an election. */
+    private static RaftOptions.Tuning withShortLease() {
+        var tuning = RaftFixture.tuning();
+        var usual = tuning.waits();
+        return tuning.withWaits(new RaftOptions.Waits(
+                Duration.ofSeconds(6), usual.election(), usual.steadyForReplicas(), usual.steadyForLeadership()));
     }
 
     private static void reassign(RaftBackend node, PartitionId id, List<Integer> nodes) throws Exception {
