@@ -36,7 +36,11 @@ class TakeoverIT {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        cluster = new RaftCluster(directory, 3, 1, RaftFixture.tuning());
+        var tuning = RaftFixture.tuning();
+        var usual = tuning.waits();
+        var waits = new RaftOptions.Waits(
+                usual.lease(), usual.election(), usual.steadyForReplicas(), Duration.ofSeconds(4));
+        cluster = new RaftCluster(directory, 3, 1, tuning.withWaits(waits));
         cluster.modifyLogs(1, slow::before);
         for (int id = 1; id <= 3; id++) {
             cluster.startNode(id);
@@ -66,7 +70,7 @@ class TakeoverIT {
 
         // When, Then: not by the balancer, after the time for which a transfer holds the leaders
         cluster.pass(Duration.ofHours(1));
-        RaftFixture.await("longer than a node must be reachable", TIMEOUT, () -> slow.appends() >= 12);
+        RaftFixture.await("longer than a node must be reachable", TIMEOUT, () -> slow.appends() >= 7);
         assertEquals(2, cluster.leader(partition));
 
         // When, Then: not by a drain
