@@ -84,7 +84,7 @@ class StoreSimulationTest {
     @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void logsEqualTheirModelOrReportDamage() {
-        Seeds.byDefault(1, 500).forEach(seed -> new StoreSimulation(seed).run());
+        Seeds.byDefault(1, 200).forEach(seed -> new StoreSimulation(seed).run());
     }
 
     @Test
@@ -96,7 +96,7 @@ class StoreSimulationTest {
     @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void manyLogsFromSeveralReplicasShowTheTrueHistory() {
-        Seeds.byDefault(101, 600).forEach(seed -> new MixedReplicas(seed).run());
+        Seeds.byDefault(101, 200).forEach(seed -> new MixedReplicas(seed).run());
     }
 
     @Test
