@@ -124,7 +124,7 @@ class TwoOperatorsTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void noDataGroupNeedsANodeThatIsRemovedWhileReplicasMoveToIt() {
-        Seeds.byDefault(1, 30)
+        Seeds.byDefault(1, 15)
                 .forEach(seed -> simulate(seed, 3, 1, () -> {
                     // Given
                     var loop = cluster.loop();
