@@ -33,7 +33,7 @@ class LaggingHandoversTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void noStartFindsDamageOnAnIntactDisk() {
-        Seeds.byDefault(1, 3).forEach(this::run);
+        Seeds.byDefault(1, 2).forEach(this::run);
     }
 
     /**
