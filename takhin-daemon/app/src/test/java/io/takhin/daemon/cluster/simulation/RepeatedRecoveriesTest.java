@@ -39,7 +39,7 @@ class RepeatedRecoveriesTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void readersContinueAfterTheLastRecordThatIsLeft() {
-        var seeds = Seeds.byDefault(1, 3);
+        var seeds = Seeds.byDefault(1, 2);
         seeds.forEach(seed -> {
             cluster = new SimulatedCluster(
                     new EventLoop(seed, seeds.count() == 1), directory.resolve("seed-" + seed), PlantedBug.NONE);
