@@ -49,7 +49,10 @@ public record BackupCreateCommand(Clients clients) implements Command {
     /** A temporary archive that has not grown for this long belongs to a run that was killed. */
     private static final Duration PARTIAL_KEPT = Duration.ofHours(1);
 
-    /** Partitions are copied in parallel, because a small one mostly waits for its log to open and for the store. */
+    /**
+     * The number of partitions that are copied in parallel. Copying a small partition mostly waits for its log to open
+     * and for the store.
+     */
     private static final int THREADS = 6;
 
     private static final Argument<String> DESTINATION = Argument.one(

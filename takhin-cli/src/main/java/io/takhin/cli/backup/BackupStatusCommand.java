@@ -134,7 +134,8 @@ public record BackupStatusCommand(Clients clients) implements Command {
                     invocation.note("node " + answer.node().id() + " is missing: " + answer.problem());
                 }
             }
-            // The writer has the current state. The other nodes report what they last received from it.
+            // The node that writes the backup has the current state. The other nodes report what they last received
+            // from it.
             var newest = nodes.stream()
                     .filter(node -> node.backup() != null)
                     .max(Comparator.comparing(BackupStatusCommand::writes)

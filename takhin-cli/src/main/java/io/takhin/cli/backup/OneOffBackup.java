@@ -51,7 +51,10 @@ final class OneOffBackup {
     private static final Duration NEVER = Duration.ofDays(365);
     private static final Duration RETRY = Duration.ofMillis(250);
 
-    /** A long attempt has mostly copied records, so only this much of it counts as waiting. */
+    /**
+     * The maximum time of one attempt that counts towards the retry timeout. A longer attempt has spent most of its
+     * time copying records.
+     */
     private static final Duration ATTEMPT_COUNTED_MAX = Duration.ofSeconds(10);
 
     /** What the store may have before the run. */
@@ -205,7 +208,8 @@ final class OneOffBackup {
             try {
                 return writer.storeRestorePoint("");
             } catch (BackupWriter.UnavailableException | TakhinException e) {
-                // Nothing is pending before the first cut and between two cuts.
+                // Fewer pending bytes mean progress, which restarts the retry timeout. Zero does not count, because
+                // nothing is pending before the first cut and between two cuts.
                 if (writer.pendingBytes() > 0 && writer.pendingBytes() < leastPendingBytes) {
                     leastPendingBytes = writer.pendingBytes();
                     waitedNanos = 0;

@@ -70,7 +70,10 @@ final class RestoreWarnings {
         return warnings;
     }
 
-    /** The warnings about topics that were still being copied into the cluster, and become ordinary ones. */
+    /**
+     * Returns warnings about topics that a restore or a mirror was still writing at the restore point. They are
+     * restored as ordinary topics.
+     */
     private static List<String> aboutCopies(BackupMetadata saved, List<TopicDefinition> topics) {
         var warnings = new ArrayList<String>();
         var names = topics.stream().map(TopicDefinition::name).toList();

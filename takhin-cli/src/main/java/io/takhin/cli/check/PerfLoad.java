@@ -24,7 +24,7 @@ record PerfLoad(int rate, Duration duration, int recordBytes, int partitions) {
         return (long) ((double) number / rate * 1e9);
     }
 
-    /** Number of records scheduled by a time, in ns from the start. */
+    /** The number of records that are due {@code elapsedNs} after the start. */
     long dueBy(long elapsedNs) {
         return Math.min((long) (elapsedNs * (double) rate / 1e9) + 1, total());
     }

@@ -105,7 +105,9 @@ final class PerfTally implements ProduceStream.Listener {
         }
     }
 
-    /** Waits until at most this many frames are in flight or the timeout expires; false if the run must end. */
+    /**
+     * Waits until at most {@code framesMax} frames are in flight or the timeout expires. Returns false after an error.
+     */
     boolean await(int framesMax, long ns) throws InterruptedException {
         lock.lockInterruptibly();
         try {

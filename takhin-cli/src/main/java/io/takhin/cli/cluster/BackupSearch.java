@@ -22,7 +22,7 @@ final class BackupSearch {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Keeps a request below the limit for its size. */
+    /** The maximum number of offset ranges in a request, which keeps the request below the size limit. */
     private static final int RANGES_MAX = 2500;
 
     private static final int TOPICS_SHOWN = 10;

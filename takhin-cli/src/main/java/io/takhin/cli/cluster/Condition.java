@@ -156,7 +156,8 @@ sealed interface Condition {
     /** A member is alive and has no lag. */
     record CaughtUp(String nodeId) implements Condition {
         /**
-         * Whether a health reason only concerns other nodes, given that this node is alive and not listed as lagging.
+         * Whether a health reason concerns only other nodes, given that the awaited node is alive and not listed as
+         * lagging.
          */
         private static boolean isOfOtherNodes(Health.Reason reason) {
             return reason.is(Problem.NODE_DOWN) || reason.is(Problem.UNDER_REPLICATED);

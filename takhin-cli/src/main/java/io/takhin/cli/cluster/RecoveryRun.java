@@ -400,7 +400,7 @@ final class RecoveryRun {
             next.add("see which offsets the damaged replicas have lost: takhin health, under "
                     + Problem.RECORDS_LOST.code());
         }
-        // The plan of an interrupted run is not known any more.
+        // This run has resumed an interrupted recovery, whose plan is no longer known.
         boolean resumed = !shown.loses() && (deletionPaused || continued);
         if (!dryRun) {
             backup.step().ifPresent(next::add);

@@ -44,7 +44,7 @@ record CompletionTree(Catalogue catalogue) {
         return lists;
     }
 
-    /** All commands; a command that starts with the name of another one precedes it. */
+    /** All commands, those with more words first, so that {@code leader show} is matched before {@code leader}. */
     List<Description> commands() {
         return catalogue.entries().stream()
                 .map(entry -> catalogue.command(entry).description())

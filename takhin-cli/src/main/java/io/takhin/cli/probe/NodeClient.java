@@ -13,8 +13,8 @@ import io.takhin.common.error.TakhinException;
 import java.time.Duration;
 
 /**
- * The client of one node. If the node can't be reached, or only with a login, another one forwards the requests. So
- * commands see the whole cluster from the UNIX socket of one node.
+ * The client of one node. If the node is unreachable or requires a login, another node forwards the requests. So
+ * commands can query the whole cluster through the UNIX socket of one node.
  */
 final class NodeClient implements AdminClient {
 

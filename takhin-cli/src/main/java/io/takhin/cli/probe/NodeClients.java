@@ -132,7 +132,7 @@ public final class NodeClients implements AutoCloseable {
         }
     }
 
-    /** Removes the words that the node's row shows already. */
+    /** Returns the failure's message without the address and the prefix that the node's row already shows. */
     private static String problem(NodeInfo node, TakhinException failure) {
         var message = failure.error().message();
         return failure.error().code() == ErrorCode.UNREACHABLE

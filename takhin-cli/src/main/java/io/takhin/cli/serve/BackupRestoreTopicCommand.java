@@ -131,8 +131,8 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
                     exact.get().requireStoppedGroups();
                 }
             }
-            // The producers of open transactions usually continue, unlike after the loss of a cluster, and their
-            // commits succeed.
+            // Warn, because the cluster is still running: the producers of these transactions have usually committed
+            // them since the restore point.
             read.openTransactions()
                     .ifPresent(open -> source.warn(
                             "transactions that were open at the restore point are restored as aborted, even if their"

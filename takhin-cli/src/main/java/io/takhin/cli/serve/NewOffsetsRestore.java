@@ -41,7 +41,7 @@ record NewOffsetsRestore(
 
     private static final String PROTECTION = "deletion.protection";
 
-    /** Whether a topic was between {@link #create} and {@link #finish}. */
+    /** Whether a topic still has the temporary configs that {@link #create} sets and {@link #finish} replaces. */
     static boolean isUnfinished(TopicDefinition topic) {
         return topic.configs().entrySet().containsAll(WHILE_FILLED.entrySet());
     }

@@ -73,8 +73,8 @@ final class OffsetRestore {
     }
 
     /**
-     * Takes the first pass over the batches of the transaction state, of {@link #groupTopic} and of the topic, before
-     * {@link #run}.
+     * Examines batches during the first pass, before {@link #run}. They belong to the transaction state topic, to
+     * {@link #groupTopic} or to the restored topic.
      */
     void survey(BackupInput.Batches read) {
         if (!read.topic().equals(TopicNames.CONSUMER_OFFSETS)) {

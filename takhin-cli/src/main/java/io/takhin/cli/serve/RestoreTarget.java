@@ -59,7 +59,7 @@ record RestoreTarget(Optional<OffsetRestore> exact, NewOffsetsRestore anew) {
         return anew.name();
     }
 
-    /** Takes the batches of the first pass. */
+    /** Examines batches during the first of the two passes over the saved records. */
     void survey(BackupInput.Batches batches) {
         exact.ifPresent(restore -> restore.survey(batches));
     }

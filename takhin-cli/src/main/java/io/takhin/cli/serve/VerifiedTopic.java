@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the first of two passes over a saved topic finds. */
+/**
+ * Reads a saved topic twice: the first pass verifies it and finds the committed transactions, and the second pass
+ * writes its records.
+ */
 final class VerifiedTopic {
 
     private final CommittedBatches committed;
@@ -56,7 +59,7 @@ final class VerifiedTopic {
                 .reduce((one, other) -> one + ", " + other);
     }
 
-    /** The second pass. Returns the number of records. */
+    /** Writes the records to the target in the second pass, and returns their number. */
     long write(SavedBatches input, RestoreTarget target) throws IOException, InterruptedException {
         var anew = target.anew();
         if (target.exact().isPresent()) {

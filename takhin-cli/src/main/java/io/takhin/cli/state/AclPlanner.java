@@ -17,7 +17,7 @@ import java.util.stream.Gatherers;
 
 /** Plans the change of the access control list, which takes a single request unless it is very large. */
 record AclPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<String> warn) {
-    /** Even with the longest names, these fit into a request. */
+    /** The maximum number of ACLs in a request. That many fit within the size limit even with the longest names. */
     private static final int REQUEST_ACLS_MAX = 1000;
 
     /** Adds to the plan the steps that lead to these ACL entries. */

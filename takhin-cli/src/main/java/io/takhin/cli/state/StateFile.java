@@ -106,7 +106,7 @@ final class StateFile {
                 if (asText) {
                     generator.writeString(parser.getText());
                 } else if (parser.currentToken().isNumeric() && parser.getText().matches("[-+]?0[0-9_]+")) {
-                    // YAML 1.1 reads it as octal, YAML 1.2 and options as decimal.
+                    // A leading zero is ambiguous: YAML 1.1 reads the number as octal, YAML 1.2 and options as decimal.
                     throw new JsonParseException(parser, "write " + parser.getText() + " without leading zeros");
                 } else {
                     generator.copyCurrentEvent(parser);

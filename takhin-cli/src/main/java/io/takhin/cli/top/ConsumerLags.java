@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 /** Queries the lag of consumer groups. For those that fail or exceed the limit, it uses the nodes' last measurement. */
 final class ConsumerLags {
 
-    /** Each group costs a request. */
+    /** The maximum number of consumer groups to query, because each costs a request. */
     private static final int GROUPS_MAX = 50;
 
     private ConsumerLags() {}

@@ -14,7 +14,7 @@ final class History {
     private final Deque<Double> in = new ArrayDeque<>();
     private final Deque<Double> out = new ArrayDeque<>();
 
-    /** Adds a view and drops topics that are not in it. */
+    /** Appends the throughput figures of a view, and drops the history of topics that the view lacks. */
     void add(TopView view) {
         put(in, view.total().bytesInPerSecond());
         put(out, view.total().bytesOutPerSecond());

@@ -48,7 +48,7 @@ final class ScreenTable<T> {
         return this;
     }
 
-    /** Sets the colour of the last column. */
+    /** Sets the colour of the most recently added column. */
     ScreenTable<T> painted(BiFunction<T, String, String> paint) {
         var last = columns.removeLast();
         columns.add(new Column<>(last.heading, last.width, last.right, last.importance, last.cell, paint));

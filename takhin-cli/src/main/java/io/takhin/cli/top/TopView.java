@@ -69,7 +69,7 @@ public record TopView(
         }
     }
 
-    /** Says that the lag is incomplete; empty if it is not. */
+    /** Returns a note if the nodes have omitted the lag of some consumer groups; otherwise empty. */
     Optional<String> lagNote() {
         return consumersLeftOut == 0
                 ? Optional.empty()

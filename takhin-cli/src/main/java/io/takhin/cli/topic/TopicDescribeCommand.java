@@ -90,7 +90,10 @@ public record TopicDescribeCommand(Clients clients) implements Command {
         }
     }
 
-    /** The replicas that exist, which differ from the requested ones after the cluster has grown or shrunk. */
+    /**
+     * Formats the lowest replica count of the topic's partitions, followed by the requested replication factor if that
+     * differs, as it can after the cluster has grown or shrunk.
+     */
     private static String replicationFactor(TopicDescription topic) {
         int replicas = topic.partitions().stream()
                 .mapToInt(partition -> partition.replicas().size())

@@ -222,7 +222,8 @@ public record ContextFile(Path path) {
             yaml.writeObjectFieldStart("contexts");
             for (var context : contexts.all()) {
                 yaml.writeObjectFieldStart(context.name());
-                // In this order, a truncated file never has the address of a context without its protection.
+                // Write "protected" first, so that a truncated file never has a context's address without its
+                // protection.
                 yaml.writeBooleanField("protected", context.isProtected());
                 yaml.writeStringField("bootstrap", context.bootstrap());
                 if (!context.login().settings().isEmpty()) {

@@ -33,7 +33,7 @@ public enum NameKind {
         this.listing = listing;
     }
 
-    /** The command that stores these names in the {@link NameCache}; empty if they are not those of a cluster. */
+    /** The command that stores names of this kind in the {@link NameCache}; empty if they don't come from a cluster. */
     public String listing() {
         return listing;
     }

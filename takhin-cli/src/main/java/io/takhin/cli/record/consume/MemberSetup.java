@@ -84,7 +84,7 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
         requireSupportedOptions();
         boolean toEnd = request.to() != null;
         var share = invocation.get(SHARE);
-        // A member commits offsets, and takes partitions away from the other members.
+        // Joining a group counts as a change: a member commits offsets, and takes partitions from the other members.
         ProtectedClient.requireConfirmation(invocation.globals());
         ClusterInfo cluster;
         boolean isNew;

@@ -84,8 +84,8 @@ final class ResumableStream implements AutoCloseable {
     }
 
     /**
-     * Notes that a record was read, so that the stream never returns it again. A search for the newest records does not
-     * read in order, and starts again instead.
+     * Notes that a record was read, so that the stream never returns it again. Does nothing in a search for the newest
+     * records, which reads out of order and starts again after a reconnect.
      */
     void read(int range, long offset) {
         if (request.search() == null || request.search().newest() == 0) {

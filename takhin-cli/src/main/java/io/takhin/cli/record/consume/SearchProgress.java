@@ -29,7 +29,7 @@ final class SearchProgress {
         return range.end() == null ? 0 : Math.max(0, range.end() - range.start());
     }
 
-    /** Notes what remains of a range. */
+    /** Records the offsets that remain to be searched in the range at {@code index}, and updates the bar. */
     void at(int index, Range rest) {
         addNewRanges();
         searched += size(remaining.set(index, rest)) - size(rest);

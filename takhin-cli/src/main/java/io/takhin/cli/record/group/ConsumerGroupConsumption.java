@@ -64,8 +64,8 @@ public final class ConsumerGroupConsumption {
     private int counted;
 
     /**
-     * The offset at which a partition starts if it has no committed offset, or loses it. End offsets are looked up
-     * before joining the group, which can be slow.
+     * The start offset of each partition, for the case that its committed offset is missing or gets lost. End offsets
+     * are looked up before joining the group, because joining can be slow.
      */
     private final Map<TopicPartition, Long> starts = new HashMap<>();
 
@@ -242,8 +242,8 @@ public final class ConsumerGroupConsumption {
     }
 
     /**
-     * The partitions of the topics without any committed offset. A partition that was added to a topic with committed
-     * offsets is read from its start.
+     * Returns the partitions of those topics in which no partition has a committed offset. A partition that was added
+     * to a topic with committed offsets is read from its start.
      */
     private static Set<TopicPartition> ofUnreadTopics(Consumer<?, ?> consumer, List<TopicPartition> partitions) {
         var committed = consumer.committed(Set.copyOf(partitions));

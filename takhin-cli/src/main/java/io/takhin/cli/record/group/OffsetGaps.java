@@ -32,7 +32,10 @@ final class OffsetGaps {
         ends = logEnds;
     }
 
-    /** Expects each partition at its committed offset, or else at the one in {@code chosen}, or at its start. */
+    /**
+     * Sets the next expected offset of each assigned partition: its committed offset, or else its offset in
+     * {@code chosen}, or else its log start offset.
+     */
     void assigned(Consumer<?, ?> consumer, Collection<TopicPartition> partitions, Map<TopicPartition, Long> chosen) {
         var committed = consumer.committed(Set.copyOf(partitions));
         for (var partition : partitions) {

@@ -85,7 +85,7 @@ final class RecordOutput implements AutoCloseable {
         });
     }
 
-    /** Returns false if no record is left. */
+    /** Waits until the pipe window has room for the next record. Returns false if no record is left to write. */
     private boolean awaitRoom() throws IOException {
         while (hasNext()) {
             if (window == null || window.awaitRoom()) {

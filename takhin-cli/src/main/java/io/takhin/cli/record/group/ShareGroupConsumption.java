@@ -72,7 +72,7 @@ public final class ShareGroupConsumption {
 
     private long fetchedNs;
 
-    /** When the last record was handed on, or fetches began to be answered. */
+    /** When the idle time began: at the last record, or when the nodes began or resumed answering fetches. */
     private long lastNs;
 
     private ShareGroupConsumption(

@@ -62,7 +62,10 @@ final class TimeLimit {
         }
     }
 
-    /** Called at each step of a wait for the reader. Throws DEADLINE if that lasts well beyond the timeout. */
+    /**
+     * Called at each step of a wait for the reader of the output. Throws DEADLINE once the command's timeout is
+     * exceeded by more than {@code READER_GRACE}.
+     */
     void waitingForReader(long elapsedNs) {
         request.timeout().filter(timeout -> elapsedNs > timeout.toNanos()).ifPresent(timeout -> {
             if (elapsedNs > timeout.plus(READER_GRACE).toNanos()) {
@@ -85,7 +88,7 @@ final class TimeLimit {
                 .thenRun(this::expire);
     }
 
-    /** Does nothing if the alarm was replaced just as it went off. */
+    /** Interrupts the member. Does nothing if the alarm was replaced just as it went off. */
     private synchronized void expire() {
         if (alarm.isDone()) {
             expired = true;

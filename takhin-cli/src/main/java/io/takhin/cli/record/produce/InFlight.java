@@ -33,10 +33,10 @@ final class InFlight {
     private final SortedMap<Long, Sent> batches = new TreeMap<>();
     private final Map<Integer, Integer> perPartition = new HashMap<>();
 
-    /** The partitions that have acknowledged a batch. */
+    /** The partitions for which at least one batch was acknowledged. */
     private final Set<Integer> started = new HashSet<>();
 
-    /** Read for each record, without the monitor. */
+    /** The highest partition count that a stream has reported. Read for each record, without the monitor. */
     private volatile int partitions;
 
     private long bytes;
@@ -103,7 +103,9 @@ final class InFlight {
         bytes += batch.bytes().length;
     }
 
-    /** All unacknowledged batches in their order, which the caller sends again. */
+    /**
+     * Counts a new attempt for each unacknowledged batch, and returns the batches in order for the caller to resend.
+     */
     synchronized List<PendingBatch> again() {
         var seen = new HashSet<Integer>();
         batches.values().forEach(sent -> sent.attempt(!seen.add(sent.batch.partition())));

@@ -87,7 +87,7 @@ final class Production {
         return destination.writers().stream().allMatch(TopicWriter::isIdle);
     }
 
-    /** Sends a finished batch; false if there is none. */
+    /** Finishes and sends the open batches. Returns false if no batch was sent. */
     private boolean sendOpen() throws InterruptedException {
         lastOpenNs = System.nanoTime();
         var open = destination.takeOpen();
@@ -122,7 +122,7 @@ final class Production {
         }
     }
 
-    /** The failure with its effect on the records, which is known only now. */
+    /** Returns the failure with {@code applied} set from the final counts of acknowledged and unknown records. */
     private TakhinException withActualEffect(TakhinException e) {
         var applied = tally.unknown() > 0
                 ? Applied.UNKNOWN

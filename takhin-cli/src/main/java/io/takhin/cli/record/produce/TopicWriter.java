@@ -192,7 +192,7 @@ final class TopicWriter implements AutoCloseable {
     private TakhinException unknown(String message) {
         var applied = inFlight.isEmpty() ? Applied.NO : Applied.UNKNOWN;
         inFlight.abandon();
-        // The last attempt has had little time, so its failure alone can be misleading.
+        // Include the first reason for a retry: the last attempt had little time, so its failure alone can mislead.
         var earlier = inFlight.retried().map(AdminError::message).filter(text -> !text.equals(message));
         return new TakhinException(new AdminError(
                 ErrorCode.DEADLINE,
