@@ -9,12 +9,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a URL names.
+ * The bucket that an s3 URL names.
  *
- * @param name the bucket
- * @param prefix of all keys; empty or with a slash at its end
- * @param endpoint the server, null for Amazon's
- * @param region null for that of the environment or a default
+ * @param name the bucket's name
+ * @param prefix the prefix of all keys; empty or ending with a slash
+ * @param endpoint the server; null for Amazon S3
+ * @param region the region; null to use the environment's region or a default
  */
 record Bucket(
         String name,

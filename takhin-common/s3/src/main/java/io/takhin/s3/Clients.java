@@ -31,7 +31,8 @@ final class Clients {
                 .region(region(bucket))
                 .credentialsProvider(credentials())
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-                // Other servers may not know the newer checksums. The objects have their own.
+                // Servers other than Amazon's may not support the newer checksums. Backup objects contain their own
+                // checksum.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .overrideConfiguration(override ->
@@ -72,7 +73,10 @@ final class Clients {
         return http.build();
     }
 
-    /** Amazon's servers redirect to the right region, and others ignore it. */
+    /**
+     * The region of the URL or of the environment, or else us-east-1. A wrong default is harmless: Amazon's servers
+     * redirect to the right region, and other servers ignore the region.
+     */
     private static Region region(Bucket bucket) {
         var name = bucket.region() != null
                 ? bucket.region()

@@ -30,7 +30,7 @@ final class AvroReader extends GenericDatumReader<Object> implements PayloadForm
     private AvroReader(Schema schema, Text text) {
         super(schema, schema, text);
         this.text = text;
-        // The fast reader ignores the methods below.
+        // Avro's fast reader would bypass the overridden methods below, which enforce the size limits.
         text.setFastReaderEnabled(false);
     }
 

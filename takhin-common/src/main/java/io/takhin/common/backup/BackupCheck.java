@@ -38,7 +38,10 @@ public final class BackupCheck implements BackupReader.Visitor {
 
     private final List<ManifestKey> points;
 
-    /** The writers that another timeline descends from. Their restore points are kept while later ones expire. */
+    /**
+     * The writers that another timeline also descends from. Their restore points are kept even when later restore
+     * points expire.
+     */
     private final Set<String> shared;
 
     private @Nullable RestorePoint previous;
@@ -230,7 +233,7 @@ public final class BackupCheck implements BackupReader.Visitor {
         }
     }
 
-    /** The objects of a partition that were verified for the restore point before. */
+    /** The objects of a partition that were already verified for the previous restore point. */
     private List<ObjectRef> known(PartitionId partition) {
         return previous == null ? List.of() : previous.partition(partition).objects();
     }

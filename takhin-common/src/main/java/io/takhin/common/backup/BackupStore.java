@@ -94,7 +94,7 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
         return parse(key, inflated(key, read(partition, index)), Index.class).objects;
     }
 
-    /** Reads the indexes of a partition, as far as they cover its offsets. */
+    /** Reads the indexes of a partition and lists their objects, skipping those before the partition's first offset. */
     public Expanded expand(PartitionId partition, StoredPartition stored) throws IOException {
         var expanded = new Expanded(new ArrayList<>(), new ArrayList<>());
         expand(partition, stored.start(), stored.objects(), expanded);

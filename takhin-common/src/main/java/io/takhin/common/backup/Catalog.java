@@ -90,7 +90,7 @@ public record Catalog(
         return copies.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** These writers and all that came before them in their cluster. */
+    /** Returns the given writers and all their ancestors. */
     public Set<String> ancestry(Collection<String> newest) {
         var all = writers();
         var found = new HashSet<>(newest);

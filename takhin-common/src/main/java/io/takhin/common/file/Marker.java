@@ -2,7 +2,10 @@ package io.takhin.common.file;
 
 import java.nio.file.Path;
 
-/** The content of a {@link StateFile} of which only the existence counts, so that damage can't clear it. */
+/**
+ * The empty content of a marker file. Only the existence of this {@link StateFile} counts, so damage can't clear the
+ * marker.
+ */
 public record Marker() {
 
     /** The marker file with this path. */

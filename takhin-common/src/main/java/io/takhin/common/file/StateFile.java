@@ -44,7 +44,7 @@ public record StateFile<T extends Record>(
     /** What one file holds; the sequence number is 0 if it is missing or damaged. */
     private record Copy(Path file, long sequence, String json) {}
 
-    /** A file whose record does not name its owner. */
+    /** A state file that accepts every record, without an {@code isOwn} check. */
     public StateFile(Path path, Class<T> type) {
         this(path, type, null);
     }

@@ -12,8 +12,7 @@ final class JsonWriter {
     private JsonWriter() {}
 
     @SuppressWarnings(
-            "IfChainToSwitch") // a switch over patterns generates a class at run time, which adds 12 ms to a client's
-    // start
+            "IfChainToSwitch") // a switch over patterns generates a class at run time, which costs a client 12 ms
     static void write(JsonGenerator out, @Nullable Object value) throws IOException {
         if (value == null) {
             out.writeNull();

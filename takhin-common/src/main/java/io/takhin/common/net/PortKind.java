@@ -35,7 +35,8 @@ public enum PortKind {
     }
 
     /**
-     * What listens at {@code HOST:PORT}, if that is another kind of port without TLS. Blocks for a few seconds at most.
+     * Probes {@code HOST:PORT} and describes the port if it is of another kind than this one and has no TLS; otherwise
+     * returns empty. Blocks for a few seconds at most.
      */
     public Optional<String> mismatch(String address) {
         int colon = address.lastIndexOf(':');
@@ -61,8 +62,8 @@ public enum PortKind {
     }
 
     /**
-     * What a Raft port sends before it closes a connection that has begun with these eight bytes; empty unless it is
-     * the probe.
+     * The bytes that a Raft port sends before it closes a connection that began with {@code preface}; empty unless the
+     * preface is that of the probe.
      */
     public static byte[] raftAnswer(long preface) {
         return preface == PROBE

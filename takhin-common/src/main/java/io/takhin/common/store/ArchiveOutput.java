@@ -31,7 +31,7 @@ public final class ArchiveOutput implements ObjectStore {
     @Override
     public synchronized void put(String key, List<ByteBuffer> content) throws IOException {
         if (!written.add(key)) {
-            // A backup stores a key again only with the same content.
+            // Skip the duplicate: a backup stores a key again only with the same content.
             return;
         }
         var crc = new java.util.zip.CRC32();

@@ -83,7 +83,7 @@ public final class ArchiveStore implements ObjectStore {
         try {
             archive.close();
         } catch (IOException e) {
-            // Nothing was written.
+            // The archive was only read, so a failure to close it loses nothing.
         }
     }
 }

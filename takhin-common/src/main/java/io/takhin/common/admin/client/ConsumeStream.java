@@ -29,8 +29,8 @@ public interface ConsumeStream extends AutoCloseable {
     }
 
     /**
-     * In a stream for a backup, the tombstones and transaction markers that the log of the last frame no longer had
-     * when it was read. Each read of a log begins with a frame without batches.
+     * In a stream for a backup, the tombstones and transaction markers that had expired in the partition's log when the
+     * last frame was read from it. Each read of a log begins with a frame without batches.
      */
     default Expirations expirations() {
         return Expirations.NONE;

@@ -49,7 +49,9 @@ final class Failures {
         return message == null ? e.getClass().getSimpleName() : message.toLowerCase(Locale.ROOT);
     }
 
-    /** The problem of an endpoint that has closed a connection because it is another kind of port. */
+    /**
+     * Probes an endpoint that has closed the connection, and returns an error message if it is a Kafka or Raft port.
+     */
     static Optional<String> wrongPort(Endpoint endpoint, IOException e) {
         boolean closed = e instanceof EOFException
                 || e instanceof ClosedChannelException

@@ -68,7 +68,10 @@ public final class ClusterRecover {
         /** The plan of a cluster that has lost nothing. */
         public static final Plan NONE = new Plan(List.of(), List.of(), null, List.of());
 
-        /** Whether the plan lists an earlier copy of a partition. */
+        /**
+         * Whether the plan lists a directory with a partition's records on a survivor that has no replica of the
+         * partition.
+         */
         public boolean hasCopies() {
             return groups.stream().flatMap(group -> group.partitions.stream()).anyMatch(end -> !end.copies.isEmpty());
         }

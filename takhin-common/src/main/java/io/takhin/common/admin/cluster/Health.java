@@ -77,7 +77,7 @@ public record Health(
                 changed);
     }
 
-    /** A copy that reports the effect of an acknowledgement. */
+    /** A copy for the output of {@code health --acknowledge}, which says whether the option has changed anything. */
     public Health acknowledged(boolean hasChanged) {
         return new Health(
                 healthy, ready, tolerance, voters, alive, reasons, featureLevel, nodes, warnings, lagging, hasChanged);

@@ -6,7 +6,7 @@ import java.util.List;
 /** Method group.lag-history. */
 public final class ConsumerGroupLagHistory {
 
-    /** In place of a lag that was not measured. */
+    /** Stands for a lag that was not measured. */
     public static final long UNKNOWN = -1;
 
     private ConsumerGroupLagHistory() {}

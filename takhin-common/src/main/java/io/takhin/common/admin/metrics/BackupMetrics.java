@@ -27,7 +27,7 @@ public record BackupMetrics(
         @Doc("The restore points, as the metadata leader last reported them.")
         BackupProgress progress) {
 
-    /** A copy with another progress of the restore points. */
+    /** A copy with the given progress. */
     public BackupMetrics with(BackupProgress other) {
         return new BackupMetrics(
                 url, encrypted, untilMs, pendingBytes, storedBytes, bytesPerSecond, requests, errors, problem, other);

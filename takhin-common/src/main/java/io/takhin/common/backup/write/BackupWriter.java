@@ -355,7 +355,7 @@ public final class BackupWriter {
         if (startNanos - manifestNanos
                 >= Math.max(options.progressInterval.toNanos(), COPYING_PER_MANIFEST * manifestDurationNanos)) {
             storeProgress();
-            // Limited, because a store that stalled once must not suspend the manifests for hours.
+            // Cap the duration, so that a single stall of the store does not suspend incomplete manifests for hours.
             manifestDurationNanos = Math.min(options.nanos.getAsLong() - startNanos, MANIFEST_NANOS_MAX);
         }
     }

@@ -38,7 +38,10 @@ public final class GapLog {
     /** The topics that were seen since the last restore point, with their names. */
     private final Map<TopicId, String> seen = new HashMap<>();
 
-    /** The topics whose records were all in a restore point when their deletion was requested, and since when. */
+    /**
+     * The topics whose records were all in a restore point when their deletion was requested, each with the time at
+     * which that was noted, in ns.
+     */
     private final Map<TopicId, Long> covered = new HashMap<>();
 
     /** The topics whose deletion was requested after the last restore point. */
@@ -209,7 +212,7 @@ public final class GapLog {
                 Collections.max(List.of(one.cause(), other.cause())));
     }
 
-    /** Forgets what a new restore point has recorded. */
+    /** Makes a new restore point the baseline, and clears the events that its gaps now include. */
     synchronized void recorded(RestorePoint point) {
         baseline = point;
         lastKey = point.key();

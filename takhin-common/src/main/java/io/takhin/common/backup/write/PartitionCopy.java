@@ -35,7 +35,10 @@ final class PartitionCopy {
 
     private static final int UNVERIFIED = -1;
 
-    /** How often expirations may discard the copy for one cut, so that a backup fails instead of running forever. */
+    /**
+     * How often expired tombstones or markers may restart the copy for one cut. After that the backup fails instead of
+     * running forever.
+     */
     private static final int RESTARTS_MAX = 3;
 
     private final PartitionId id;
