@@ -204,7 +204,8 @@ public record ClusterReports(
         for (var node : view.nodes()) {
             if (!node.alive()) {
                 reasons.add(Problem.NODE_DOWN.reason("node " + node.id() + " is unreachable"
-                        // A Raft group without a leader may need this node; another reason says what to do.
+                        // Give advice only if all Raft groups have a leader. Otherwise one of them may need this node,
+                        // and another health reason says what to do.
                         + (view.ready()
                                         && view.controllerId().isPresent()
                                         && !lacksEntries(view)
@@ -220,7 +221,8 @@ public record ClusterReports(
             }
         }
         view.problems().stream()
-                // A node without a metadata leader may be the one that is disconnected, and can't recover a data group.
+                // Omit QUORUM_LOST if this node knows no metadata leader: it may be disconnected itself, and can't
+                // recover a data group.
                 .filter(problem -> view.controllerId().isPresent() || !problem.is(Problem.QUORUM_LOST))
                 .forEach(reasons::add);
         ListenerMismatch.among(view.nodes()).ifPresent(text -> reasons.add(Problem.LISTENER_MISMATCH.reason(text)));
@@ -327,7 +329,7 @@ public record ClusterReports(
         }
 
         private void add(TopicState topic, int number, PartitionStatus status) {
-            // A replica names its last leader until the next election.
+            // A replica reports its last known leader until the next election, even if that leader is unreachable.
             if (status.leader().isEmpty()
                     || unreachable.contains(status.leader().getAsInt())
                     || isLeaderOffline(topic, number, status)) {

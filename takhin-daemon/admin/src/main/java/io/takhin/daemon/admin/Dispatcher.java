@@ -115,7 +115,7 @@ final class Dispatcher implements HttpHandler {
     /** Handles a request of a node that wants to join and has no certificate: it can only send its token. */
     void join(HttpExchange exchange) throws IOException {
         if (exchange.path().equals(SecurityMethods.JOIN.path())) {
-            // Browsers can't send a join token, so the name of the host does not matter.
+            // Skip the host name check, which guards against browsers: they can't send a join token.
             handle(exchange, _ -> {});
         } else {
             refuse(exchange, ErrorCode.UNAUTHORIZED.httpStatus(), "that is a Raft port; commands need the admin port");
@@ -210,7 +210,7 @@ final class Dispatcher implements HttpHandler {
                     : handleAndAudit(route, request, call);
             if (route.method().kind() == AdminMethod.Kind.CHANGE) {
                 ChangeRecord.made(audit, permits.caller(), route.method().name(), request, reply);
-                // The change is made, so its reply must not fail.
+                // The change was applied, so its reply must not fail for lack of memory.
                 reserved = Long.MAX_VALUE;
             }
             var json = replies.json(method, route.filter().apply(permits, reply), reserved, arrival);

@@ -18,7 +18,10 @@ final class HealthReasons {
 
     private HealthReasons() {}
 
-    /** The first reasons of each code, in their order, with shortened messages. */
+    /**
+     * Keeps the first reasons of each code in order, with shortened messages, and summarizes the rest in one reason per
+     * code.
+     */
     static List<Health.Reason> bounded(List<Health.Reason> reasons) {
         var counts = new HashMap<String, Integer>();
         var shown = new ArrayList<Health.Reason>();

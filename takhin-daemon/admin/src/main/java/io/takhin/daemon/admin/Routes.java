@@ -206,7 +206,7 @@ final class Routes {
         add(AdminMethods.CLUSTER_RECOVER, cluster(ALTER), operator(ClusterAdmin::recover));
         add(AdminMethods.CLUSTER_RECOVER_PARTITION, cluster(ALTER), operator(ClusterAdmin::salvage));
         add(AdminMethods.CLUSTER_EXAMINE_PARTITIONS, cluster(ALTER), operator(ClusterAdmin::examine));
-        // Whoever may alter the cluster can make any user a superuser, so the password hashes grant nothing more.
+        // The cut contains the password hashes. ALTER is enough, because it already allows making any user a superuser.
         add(
                 AdminMethods.BACKUP_CUT,
                 cluster(ALTER),

@@ -51,7 +51,6 @@ final class History {
         if (points.size() == POINTS) {
             points.removeFirst();
         }
-        // The counters of deleted topics are gone.
         var counted = now.total.since(before.total);
         long elapsedMs = now.atMs - before.atMs;
         var commits = now.commit.since(before.commit);

@@ -36,7 +36,9 @@ final class Meters {
     private final LongAdder commitUs = new LongAdder();
     private final ConcurrentHistogram commits = new ConcurrentHistogram(LATENCY_US_MAX, SIGNIFICANT_DIGITS);
 
-    /** Belongs to the thread that calls {@link #prune} and {@link #total}. */
+    /**
+     * The sum of the counts of deleted topics. Used only by the thread that calls {@link #prune} and {@link #total}.
+     */
     private TopicMeter.Counts deleted = UNUSED.counts();
 
     Meters(Supplier<MetadataImage> metadata) {

@@ -27,7 +27,7 @@ final class MetricsSampler implements AutoCloseable {
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             2, Thread.ofPlatform().daemon().name("takhin-metrics-", 0).factory());
 
-    /** Measures these lags, and runs {@code node} to measure the node. */
+    /** Creates a sampler that measures {@code lags}, and runs {@code node} to sample the node's own counters. */
     MetricsSampler(ConsumerLags lags, Runnable node) {
         this.lags = lags;
         this.node = node;
@@ -67,7 +67,7 @@ final class MetricsSampler implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.atWarn().setCause(e).log("Could not measure the lag of consumer groups; will retry");
         }
-        // Waiting for a coordinator takes no CPU time.
+        // An incomplete measurement mostly waited for a coordinator, which takes no CPU time, so it adds no pause.
         long busyNanos = complete ? System.nanoTime() - startNanos : 0;
         schedule(Math.clamp(PAUSE_FACTOR * busyNanos, INTERVAL_NANOS, PAUSE_NANOS_MAX));
     }

@@ -165,7 +165,7 @@ public final class PrometheusText {
 
     private void backup(BackupMetrics backup, NodeMetrics metrics) {
         var progress = backup.progress();
-        // Without a restore point, nothing since the start can be restored.
+        // Without a restore point, report the uptime as the age: nothing written since the start can be restored.
         text.add(Metric.BACKUP_AGE, (progress.ageMs() < 0 ? metrics.uptimeMs() : progress.ageMs()) / MS_PER_SECOND);
         text.add(Metric.BACKUP_REHEARSED, progress.rehearsedMs() / MS_PER_SECOND);
         text.add(Metric.BACKUP_PENDING, progress.pendingBytes());

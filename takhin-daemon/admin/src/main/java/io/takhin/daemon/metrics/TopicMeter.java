@@ -36,7 +36,7 @@ final class TopicMeter {
         readErrors.increment();
     }
 
-    /** The counters of a topic, in a reading with the state of its partitions. */
+    /** Returns the topic's metrics: these counters, with the given leader count and sizes. */
     TopicMetrics read(TopicState topic, int leads, long sizeBytes, long ledBytes) {
         return new TopicMetrics(
                 topic.name(),

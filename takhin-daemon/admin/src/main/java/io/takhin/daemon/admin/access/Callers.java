@@ -68,7 +68,8 @@ public record Callers(AdminSecurity security) {
     }
 
     private static Optional<String> credentials(HttpExchange exchange) {
-        // Basic credentials are for a reverse proxy. They occupy the standard header, so the web UI has one of its own.
+        // Basic credentials are meant for a reverse proxy. They occupy the Authorization header, so the web UI sends
+        // its token in a separate header.
         return exchange.field("Takhin-Authorization")
                 .or(() -> exchange.field("Authorization").filter(value -> !value.startsWith("Basic ")));
     }

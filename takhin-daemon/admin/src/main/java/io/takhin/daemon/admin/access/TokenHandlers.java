@@ -34,7 +34,8 @@ public record TokenHandlers(Metadata backend, AdminSecurity security) {
             if (after.keysOf(user).equals(keys)) {
                 return reply(token, stored);
             }
-            // The password was changed concurrently. That revoked the user's tokens, but this one did not exist yet.
+            // The password was changed concurrently. That change revoked the user's tokens before the new token
+            // existed, so revoke the new token here.
             call.change(backend.changeSecurity(new RevokeToken(token.id()), call.options(false)));
         }
         security.audit().loginFailed(address.getHostAddress(), "password of " + user);

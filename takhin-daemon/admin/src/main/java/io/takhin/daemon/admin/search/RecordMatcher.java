@@ -29,7 +29,10 @@ public final class RecordMatcher {
     @Limit(of = "Seconds that a regular expression may take for one batch", value = "the search ends with an error")
     private static final int BATCH_SECONDS_MAX = 10;
 
-    /** Longer than a turn, and shorter than clients wait for a heartbeat. */
+    /**
+     * The timeout for waiting for a core. It is longer than the search of one batch may take, and shorter than clients
+     * wait for a heartbeat.
+     */
     private static final Duration TURN_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Semaphore CORES =
@@ -79,7 +82,7 @@ public final class RecordMatcher {
         return key == null && conditions.isEmpty();
     }
 
-    /** The use of a core for one batch. Nothing must wait for a client meanwhile. */
+    /** The permit to use a core for searching one batch. Its holder must not wait for a client. */
     public interface Turn extends AutoCloseable {
         @Override
         void close();
@@ -107,8 +110,8 @@ public final class RecordMatcher {
     }
 
     /**
-     * Tests a record as it is stored, between the position and the limit, and changes neither. False means that it does
-     * not match. That is known many times faster than by parsing it for {@link #matches}.
+     * Quickly tests the stored bytes of a record between the position and the limit, and changes neither. If the result
+     * is false, the record does not match, and need not be parsed for {@link #matches}.
      */
     public boolean mayMatch(ByteBuffer stored) {
         for (var condition : required) {

@@ -109,7 +109,7 @@ final class RequiredText {
         IntStream.range(0, ASCII)
                 .filter(each -> pattern.matches(Character.toString(each)))
                 .forEach(set::set);
-        // An anchor matches no character. K and S also have cases outside ASCII.
+        // The set is empty for an anchor. K and S also have case variants outside ASCII, which the set lacks.
         return set.isEmpty() || (ignoreCase && (set.get('k') || set.get('s'))) ? List.of() : List.of(set);
     }
 

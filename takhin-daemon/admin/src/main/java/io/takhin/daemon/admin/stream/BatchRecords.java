@@ -87,7 +87,7 @@ final class BatchRecords implements AutoCloseable {
      */
     void select(LongPredicate wanted, RecordMatcher matcher) throws InterruptedIOException, InterruptedException {
         if ((batch.getShort(BatchFormat.ATTRIBUTES) & BatchFormat.CONTROL) != 0) {
-            // An uncommitted read has the markers of transactions, which are no records.
+            // Skip control batches: read_uncommitted includes transaction markers, which are not records.
             return;
         }
         try (var _ = matcher.turn()) {

@@ -134,7 +134,9 @@ final class ConsumeHandler implements Streams.StreamHandler {
         }
     }
 
-    /** Ends the stream when a topic gets further partitions, so that the client continues with them. */
+    /**
+     * Runs the session, and ends the stream when a topic gets more partitions, so that the client reopens it with them.
+     */
     private void follow(ConsumeSession session, Ranges.Pinned ranges) throws IOException, InterruptedException {
         var counts = Ranges.partitionCounts(ranges.ranges());
         var ids = ranges.cursors().stream()

@@ -76,7 +76,7 @@ final class Cursor {
         return offset >= position && offset < endExclusive;
     }
 
-    /** Describes the next batch, which can't be read. Throws the failure again unless it is BAD_DATA. */
+    /** Describes an unreadable batch at the cursor for the reply. Rethrows the failure unless its code is BAD_DATA. */
     RecordRead.Unreadable unreadable(BatchRecords batch, TakhinException failure) {
         if (failure.error().code() != ErrorCode.BAD_DATA) {
             throw failure;

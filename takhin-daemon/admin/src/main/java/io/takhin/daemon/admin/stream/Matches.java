@@ -77,7 +77,7 @@ final class Matches {
         }
     }
 
-    /** Returns false if the batch is skipped. */
+    /** Selects the matching records of a batch. Returns false if the batch is unreadable and is skipped. */
     private boolean select(Cursor cursor, BatchRecords batch, LongPredicate wanted)
             throws IOException, InterruptedException {
         out.keepAlive();

@@ -69,7 +69,10 @@ final class PartitionReader implements AutoCloseable {
      */
     record Batches(ByteBuffer visible, long next, @Nullable Expirations expirations) {}
 
-    /** Makes all further reads part of a copy, see {@link ReadRequest#holdsExpirations}. */
+    /**
+     * Makes all further reads delay the expiry of tombstones and transaction markers, as a backup needs. See
+     * {@link ReadRequest#holdsExpirations}.
+     */
     void holdExpirations() {
         holdsExpirations = true;
     }

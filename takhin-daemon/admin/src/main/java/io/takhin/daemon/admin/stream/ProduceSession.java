@@ -135,7 +135,8 @@ final class ProduceSession {
             if (!unanswered.tryAcquire(MEMORY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw overloaded();
             }
-            // A large frame is alone in its stream: it may be forwarded in parts, which later frames would overtake.
+            // A large frame reserves the stream's whole memory, so that no other frame is in flight: it may be
+            // forwarded in parts, which later frames would overtake.
             int ofStream = taken > BatchFormat.LARGE_BYTES ? STREAM_BYTES_MAX : taken;
             int large = taken > BatchFormat.LARGE_BYTES ? taken : 0;
             if (!own.reserve(ofStream, MEMORY_TIMEOUT)) {

@@ -81,7 +81,8 @@ final class WatchHandler implements Streams.StreamHandler {
                     sent = now;
                     lastSentNanos = System.nanoTime();
                 }
-                // All streams poll at the same time: waking a thread costs more than its work.
+                // Align the polls of all streams to the same instants, because waking a thread costs more than the
+                // poll.
                 if (changed.tryAcquire(
                         POLL_NANOS - Math.floorMod(System.nanoTime(), POLL_NANOS), TimeUnit.NANOSECONDS)) {
                     changed.drainPermits();
@@ -98,7 +99,7 @@ final class WatchHandler implements Streams.StreamHandler {
     }
 
     private WatchUpdate update(WatchRequest request, Permits permits) {
-        // Before reading the leader: a leader that was paused doesn't know yet that it has lost leadership.
+        // Confirm the majority before reading the leader: a paused leader doesn't know yet that it has lost leadership.
         boolean confirmed = !request.provenLeader() || majorityAnswers();
         var state = state(request.provenLeader());
         return new WatchUpdate(
