@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Detects that this node can't reach a majority, although clients may reach it: its groups have had no leader for too
- * long. Call {@link #isIsolated} more often than these times. Thread-safe.
+ * Detects that this node can't reach a majority, although clients may reach it: its Raft groups have had no leader for
+ * too long. Callers must call {@link #isIsolated} at a shorter interval than the timeouts below. Thread-safe.
  */
 final class IsolationDetector {
 
     /**
-     * Longer than a transfer of leadership. A leader that steps down without a successor has lost its majority, unless
-     * another group has a leader.
+     * How long after losing its leadership this node counts as isolated; longer than a transfer of leadership. A leader
+     * that steps down without a successor has lost its majority, unless another Raft group has a leader.
      */
     private static final long AFTER_LEADING_MS = 200;
 
@@ -36,7 +36,8 @@ final class IsolationDetector {
 
     synchronized boolean isIsolated() {
         var members = groups.metadata().members();
-        // Ratis makes even an only node step down after a pause of its JVM, but its clients have nowhere else to go.
+        // Ratis makes even the only node of a cluster step down after a pause of its JVM, but that node's clients have
+        // no other node to use.
         if (members.size() == 1 && members.getFirst().id() == groups.metadata().nodeId()) {
             return false;
         }

@@ -126,7 +126,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         threads.every(PacedTasks.TICK, paced::tick);
     }
 
-    /** Starts no more tasks; those that run continue. */
+    /** Stops starting tasks. Tasks that are already running continue. */
     void stop() {
         threads.stopTimer();
         subscriptions.forEach(Subscription::close);
@@ -186,7 +186,10 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         replicas.map(RaftReplica::maintenance).forEach(task);
     }
 
-    /** The client probe adds entries to an idle data group, which don't justify listing very many partitions again. */
+    /**
+     * Whether a periodic snapshot of a Raft group is worth its cost. The client probe adds entries to an idle data
+     * group without changing its state, and these entries don't justify another snapshot of very many partitions.
+     */
     private boolean isWorthASnapshot(RaftReplica group) {
         return !(group instanceof DataGroupMember data && data.machine().isAsSnapshotted())
                 || PartitionScans.mayRepeat(groups.image().partitionCount(), 0);
@@ -196,7 +199,10 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         groups.data().stream().filter(RaftReplica::leads).forEach(task);
     }
 
-    /** Comparing all topics is skipped while neither side changes. */
+    /**
+     * Brings the topics of the data groups that this node leads in line with the metadata. The comparison is skipped
+     * for a data group while neither its topics nor the metadata change.
+     */
     private void reconcile() {
         if (!hasCaughtUp(RaftGroupIds.METADATA)) {
             return;
@@ -218,7 +224,10 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         return !catchUp.lagging().contains(raftGroup);
     }
 
-    /** A node that has not caught up since its start may have outdated configs, and may not know of a pause. */
+    /**
+     * Whether records of a data group may be deleted. A node that has not caught up since its start may have outdated
+     * configs, and may not know that deletions are paused.
+     */
     private boolean mayDelete(int dataGroup) {
         return hasCaughtUp(RaftGroupIds.METADATA)
                 && hasCaughtUp(RaftGroupIds.dataName(dataGroup))

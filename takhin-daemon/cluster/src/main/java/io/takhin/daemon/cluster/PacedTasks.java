@@ -6,12 +6,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
 /**
- * Starts periodic tasks from one timer, and less often while the cluster is at rest. When the rest ends, each task that
- * is overdue by its usual interval starts with the next tick. One thread calls {@link #tick}; any may add tasks.
+ * Starts periodic tasks from one timer, and less often while the cluster is at rest (without changes or problems). When
+ * the cluster is no longer at rest, each task that is overdue by its usual interval starts with the next tick. One
+ * thread calls {@link #tick}; any thread may add tasks.
  */
 final class PacedTasks {
 
-    /** The interval of {@link #tick}, of which all others are multiples. */
+    /** The interval between calls of {@link #tick}. The intervals of all tasks are multiples of it. */
     static final Duration TICK = Duration.ofMillis(250);
 
     private final BooleanSupplier atRest;

@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Unanswered requests. Closing the node completes those that nothing else completes. Thread-safe. */
+/**
+ * Tracks unanswered requests, so that closing the node completes the requests that would otherwise never complete.
+ * Thread-safe.
+ */
 final class PendingRequests {
 
     private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();

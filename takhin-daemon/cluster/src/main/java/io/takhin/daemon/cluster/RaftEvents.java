@@ -132,8 +132,8 @@ final class RaftEvents implements RaftGroupEvents {
                 .addKeyValue("group", ids.name(group))
                 .log("The other members no longer count this node as a member");
         var connected = parts;
-        // The node does not exit for a placed data group: that replica is deleted, and opened again if the node is to
-        // have one. The other Raft groups continue.
+        // The node does not exit for a placed data group: the stopped replica is deleted, and opened again if the
+        // placement still names this node. The other Raft groups continue.
         if (connected == null
                 || connected.groups.image().control().placed(ids.number(group)).isEmpty()) {
             afterLeaving.execute(() -> exitUnlessRemoved(group));

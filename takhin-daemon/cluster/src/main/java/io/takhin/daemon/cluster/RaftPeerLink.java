@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Requests between the same adapters on two nodes, sent as messages to the peer's replica of the metadata group.
- * Requests of Kafka's protocol start with the number of their API, which is not negative; the others with a negative
- * number for their adapter.
+ * Sends requests between the same adapters on two nodes, as messages to the peer's replica of the metadata group. A
+ * request of Kafka's protocol starts with its API key, which is not negative. Any other request starts with a negative
+ * number that identifies its adapter.
  */
 final class RaftPeerLink implements PeerLink {
 

@@ -16,7 +16,7 @@ final class SerialTask {
     private final Executor background;
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean changed;
-    /** The failure of the previous run, empty for none. Only runs access it. */
+    /** The failure of the previous run, empty for none. Only the running task accesses this field. */
     private String failure = "";
 
     SerialTask(String what, Runnable task, Executor background) {
@@ -50,7 +50,7 @@ final class SerialTask {
             task.run();
             failure = "";
         } catch (RuntimeException e) {
-            // The next run tries again, which may be many times a second.
+            // A repeated failure is logged only once, because the task may be retried many times a second.
             if (!e.toString().equals(failure)) {
                 failure = e.toString();
                 LOG.atError().addKeyValue("task", what).setCause(e).log("A maintenance task failed");

@@ -101,7 +101,7 @@ public final class MemberTasks implements TopicChanges.Placement {
     private final Peers peers;
     private final ClusterFormatter formatter;
 
-    /** What each member last reported. */
+    /** The roles that each member last reported, by node id. */
     private final Map<Integer, NodeStatus.Roles> knownRoles = new ConcurrentHashMap<>();
 
     /**
@@ -190,7 +190,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         return monitor;
     }
 
-    /** Compares this node's clock with those of the others. */
+    /** Compares this node's clock with the clocks of the other members. */
     public MemberClocks clocks() {
         return clocks;
     }
@@ -337,7 +337,9 @@ public final class MemberTasks implements TopicChanges.Placement {
         placed = source;
     }
 
-    /** Prepares the other members for this node's exit, and transfers its leadership to them as far as possible. */
+    /**
+     * Prepares the other members for this node's exit, and transfers this node's leadership to them as far as possible.
+     */
     public void leave() {
         removal.announceYield(peers);
         balancer.leave(LEAVE_TIMEOUT);

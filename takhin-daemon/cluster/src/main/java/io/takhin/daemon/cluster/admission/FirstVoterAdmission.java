@@ -64,8 +64,8 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
     private static final long RETRY_MS = 100;
 
     /**
-     * The retry delay for a voter that answers without a cluster id. It may be waiting for {@code takhin init}, which
-     * can take hours.
+     * The retry delay for a voter that answers without a cluster id. That voter may be waiting for {@code takhin init},
+     * which can take hours.
      */
     private static final long UNDECIDED_RETRY_MS = 1_000;
 

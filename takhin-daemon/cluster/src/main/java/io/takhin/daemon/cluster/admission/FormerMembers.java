@@ -75,7 +75,7 @@ final class FormerMembers {
                 .flatMap(List::stream);
     }
 
-    /** Whether a node has not been a member for a while. */
+    /** Whether a node is a former member: it has not been a member for a while. */
     synchronized boolean has(int nodeId) {
         long now = clock.millis();
         return now - unsureMs > GRACE_MS

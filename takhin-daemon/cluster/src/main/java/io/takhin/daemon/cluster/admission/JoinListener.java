@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits to be added to a cluster: answers with the node's status, and receives the cluster to join. That is written to
- * the directory before it is acknowledged.
+ * Waits for this node to be added to a cluster: answers with the node's status, and receives the id of the cluster to
+ * join. That id is written to the data directory before the request is acknowledged.
  */
 public final class JoinListener implements PeerMessageHandler {
 
@@ -67,8 +67,8 @@ public final class JoinListener implements PeerMessageHandler {
     }
 
     /**
-     * Waits on the node's Raft address until a member sends the id of the cluster to join, or until {@code closed}
-     * completes; false in that case.
+     * Waits on the node's Raft address until a member sends the id of the cluster to join. Returns false if
+     * {@code closed} completes first.
      *
      * @throws IOException if the address can't be listened on
      */

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Raft addresses of members, which follow members that have moved. Thread-safe. */
+/** The Raft addresses of the members, which are updated when a member moves to another address. Thread-safe. */
 final class MemberAddresses {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);

@@ -19,7 +19,9 @@ import java.util.regex.Pattern;
  */
 final class MemberProcesses {
 
-    /** A temporary problem. */
+    /**
+     * The reason for refusing a member that is starting. This refusal is temporary, and is not reported as a problem.
+     */
     static final String STARTING = "its Raft logs are not open yet";
 
     /** The refusal that can make a node exit. Its text is part of the protocol. */

@@ -204,7 +204,7 @@ public final class PeerRegistry implements PeerGate {
         routes.members(members);
     }
 
-    /** A problem for each member that this node reaches only through another. */
+    /** A health problem for each member that this node reaches only through a relay. */
     public List<Health.Reason> failedLinks() {
         return routes.relayed().entrySet().stream()
                 .map(route -> Problem.LINK_DOWN.reason(

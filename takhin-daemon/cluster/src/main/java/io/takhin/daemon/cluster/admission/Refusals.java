@@ -7,7 +7,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The reasons for which this node and others have recently refused each other. Logs each once. Thread-safe. */
+/**
+ * The reasons for which this node and its peers have recently refused each other. Logs each reason once. Thread-safe.
+ */
 final class Refusals {
 
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);

@@ -52,7 +52,7 @@ public final class RemovalDetector {
     /** Whether another member has listed the node in a committed configuration. */
     private volatile boolean listed;
 
-    /** Used by {@link #checkUnreachable}. */
+    /** When {@link #checkUnreachable} last asked the unreachable members for their identity. */
     private long identifiedNanos;
 
     private volatile boolean checked;
@@ -129,7 +129,8 @@ public final class RemovalDetector {
                 // removal.
                 && theirs.index() > joinedIndex
                 && theirs.index() >= metadata.membershipIndex()) {
-            // A node that was not emptied has replicas of data groups, which may have lost their majority with it.
+            // A node that was not emptied still has replicas, and their data groups may have lost their majority
+            // through its removal.
             leave(
                     theirs.index(),
                     theirs.emptied().contains(options.nodeId())

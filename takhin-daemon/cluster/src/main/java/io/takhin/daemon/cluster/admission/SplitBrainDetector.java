@@ -71,7 +71,7 @@ public final class SplitBrainDetector {
         return problems;
     }
 
-    /** The message about a node of the other history. */
+    /** The message that reports an excluded node which continues the cluster on its own. */
     static String problem(PeerIdentity other) {
         return "a recovery has split the cluster: node " + other.nodeId() + " at " + other.address()
                 + " continues it with another history, and clients may write to both. Stop all nodes of the side that"

@@ -68,10 +68,10 @@ public final class DataGroup implements ClusterMachine {
     private volatile long adoptedIndex = -1;
     private final AtomicLong droppedMetadataIndex = new AtomicLong(-1);
 
-    /** Used by the thread that applies entries. */
+    /** The reused buffer into which append entries are copied. Only the thread that applies entries uses it. */
     private ByteBuffer copy = ByteBuffer.allocate(0);
 
-    /** A group without entries. */
+    /** Creates a data group that has applied no entries. */
     public DataGroup(int group, Replicas replicas, Signals signals, FaultHandler faults) {
         this.replicas = replicas;
         this.responder = new CatchUp.Responder(replicas);
@@ -97,7 +97,7 @@ public final class DataGroup implements ClusterMachine {
 
     /**
      * Whether the newest snapshot still needs the log of a partition that was handed over since. That log can't be
-     * deleted until the next one. Thread-safe.
+     * deleted until the next snapshot is written. Thread-safe.
      */
     public boolean hasUnsavedHandover() {
         var saved = snapshotted;

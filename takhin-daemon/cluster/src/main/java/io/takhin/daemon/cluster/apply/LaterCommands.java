@@ -65,7 +65,10 @@ public final class LaterCommands {
         }
     }
 
-    /** The log also has the deletions that were refused, for instance that of a protected topic. */
+    /**
+     * Determines whether a command has really deleted a topic. The log also has deletions that were refused, for
+     * instance of a protected topic.
+     */
     private void decideDeletion(TopicId id) {
         undecided.forEach(command -> image = after(image, command));
         undecided.clear();

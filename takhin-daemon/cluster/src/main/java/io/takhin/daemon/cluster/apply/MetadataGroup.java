@@ -247,7 +247,7 @@ public final class MetadataGroup implements ClusterMachine {
 
             @Override
             public void durable() {
-                // No other data belongs to the previous snapshot.
+                // No other files belong to the previous snapshot, so there is nothing to delete.
             }
         };
     }

@@ -98,7 +98,7 @@ public final class OfflineReplicas {
         offline.keySet().removeIf(isHere.negate());
     }
 
-    /** How often a log has gone offline since the start. Failed attempts to recover one do not count. */
+    /** How often a log has gone offline since the start. Failed attempts to recover an offline log do not count. */
     long failures() {
         return failures.get();
     }

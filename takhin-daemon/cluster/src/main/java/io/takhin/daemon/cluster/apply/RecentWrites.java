@@ -18,10 +18,10 @@ final class RecentWrites {
 
     private static final double MEAN_LIFE_NANOS = Duration.ofMinutes(10).toNanos();
 
-    /** The bytes since the last reading. */
+    /** The bytes appended to each partition since the sums were last read. */
     private final Map<PartitionId, Long> counted = new ConcurrentHashMap<>();
 
-    /** Guarded by this, like {@link #readNanos}. */
+    /** The weighted sum of each partition, in bytes. Guarded by {@code this}, like {@link #readNanos}. */
     private final Map<PartitionId, Long> sums = new HashMap<>();
 
     private @Nullable Long readNanos;

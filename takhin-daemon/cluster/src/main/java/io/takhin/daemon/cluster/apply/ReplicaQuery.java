@@ -149,12 +149,12 @@ public sealed interface ReplicaQuery {
     /** Requests the offset range of each partition once an index is applied, for comparing replicas. */
     record Extents(long index) implements ReplicaQuery {}
 
-    /** Requests the hash of these ranges, once an index is applied. */
+    /** Requests the hashes of these offset ranges, once an index is applied. */
     record Hash(long index, List<Extent> extents) implements ReplicaQuery {}
 
     /**
-     * Requests the progress of snapshots. If the newest one ends before {@code index}, another one is started. The
-     * answer is {@link SnapshotProgress}.
+     * Requests the progress of snapshots. If the newest snapshot ends before {@code index}, the replica starts another
+     * snapshot. The answer is {@link SnapshotProgress}.
      */
     record TakeSnapshot(long index) implements ReplicaQuery {}
 
@@ -206,7 +206,10 @@ public sealed interface ReplicaQuery {
             @Nullable Long exactOffset,
             @Nullable Long stableOffset) {
 
-        /** Omits the usual values, because a message has all partitions of a data group. */
+        /**
+         * Creates the extent of a range. Omits components with their usual values, because one message has all
+         * partitions of a data group.
+         */
         public static Extent of(PartitionId id, LogDigest.Range range) {
             return new Extent(
                     id.topicId(),

@@ -33,7 +33,10 @@ final class ReplicaRepair {
     private final ReplicaCopies copies;
     private final FaultHandler faults;
 
-    /** How damage was removed, which is reported when the replica is online again; null if none was. */
+    /**
+     * A description of how damage was removed, which is reported when the replica is online again; null if no damage
+     * was removed.
+     */
     private @Nullable String repaired;
 
     /** The state that the last attempt had to reach; null before the first one. */
@@ -98,7 +101,7 @@ final class ReplicaRepair {
                 }
                 salvage(topic, state, peers);
             }
-            // The Raft log does not have these records, and the other member may leave.
+            // Sync the log now: the Raft log does not have these records, and the member that provided them may leave.
             log.flush();
         }
         LogEffects.restore(log, state);
@@ -116,8 +119,8 @@ final class ReplicaRepair {
                 && log.isCompacted()
                 && replicas.offline().isReplicated(partition)
                 && !mayLose()) {
-            // Older records with the discarded keys become the newest again. Each replica has compacted different ones
-            // of them, so the log is copied from a peer.
+            // Older records with the discarded keys become the newest records again. Compaction has removed different
+            // older records on each replica, so the log is copied from a peer.
             copy(placed.get().topic(), log, state, peers);
             log.flush();
         }

@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The repairs of a data group's replicas on this node, and the salvages that operators request. One thread at a time
- * runs both, so they never change a log at once. Only {@link #poll} and {@link #isVerified} are thread-safe.
+ * Runs the repairs of a data group's replicas on this node, and the salvages that operators request. One thread at a
+ * time runs both, so a repair and a salvage never change a log at the same time. Only {@link #poll} and
+ * {@link #isVerified} are thread-safe.
  */
 final class ReplicaRepairs {
 
@@ -30,7 +31,8 @@ final class ReplicaRepairs {
     private static final int SMALL_RECORDS = 100_000;
 
     /**
-     * The maximum number of remembered requests. Beyond it the oldest is forgotten, and starts over if it is repeated.
+     * The maximum number of remembered salvage requests. Beyond this number the oldest request is forgotten, and starts
+     * over if it is repeated.
      */
     private static final int REQUESTS_MAX = 2 * ClusterRecover.Partition.LISTED_MAX;
 
@@ -42,7 +44,7 @@ final class ReplicaRepairs {
     private final FaultHandler faults;
     private final Map<PartitionId, ReplicaRepair> repairs = new HashMap<>();
 
-    /** Guarded by {@code this}. */
+    /** The remembered salvage requests with their results, oldest first. Guarded by {@code this}. */
     private final SequencedMap<ReplicaQuery.Salvage, SalvageResult> requests = new LinkedHashMap<>();
 
     /**

@@ -39,7 +39,10 @@ import java.util.stream.Stream;
  */
 public final class Replicas {
 
-    /** After a recovery of the metadata, an older state of a topic can have partitions that the newest lacks. */
+    /**
+     * Orders the states of a topic by their number of partitions, then by metadata index. After a recovery of the
+     * metadata, an older state of a topic can have partitions that the newest state lacks.
+     */
     private static final Comparator<DataGroupImage.Placed> BY_PARTITIONS_AND_AGE =
             Comparator.<DataGroupImage.Placed>comparingInt(
                             placed -> placed.topic().partitionCount())

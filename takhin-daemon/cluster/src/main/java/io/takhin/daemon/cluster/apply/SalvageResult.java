@@ -5,7 +5,7 @@ import io.takhin.daemon.port.log.LogLoss;
 /**
  * The answer to {@link ReplicaQuery.Salvage}.
  *
- * @param loss what the salvage has lost if the replica is intact, and what one would lose otherwise
+ * @param loss what the salvage has lost if the replica is intact, and otherwise what a salvage would lose
  * @param problem why the request has failed; empty if it has not
  */
 public record SalvageResult(Condition condition, LogLoss loss, String problem) {

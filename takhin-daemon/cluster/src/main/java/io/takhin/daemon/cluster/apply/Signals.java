@@ -18,7 +18,10 @@ import java.util.function.Supplier;
 /** Listeners for changes that this node learns of. Thread-safe. */
 public final class Signals {
 
-    /** Longer than the time for which a node must have been reachable before it gets replicas or leadership. */
+    /**
+     * How long the cluster must be unchanged to count as at rest. It is longer than the time for which a node must have
+     * been reachable before it gets replicas or leadership.
+     */
     public static final Duration REST_AFTER = Duration.ofSeconds(20);
 
     private final ConcurrentMap<PartitionId, Set<Listener>> listeners = new ConcurrentHashMap<>();
@@ -39,7 +42,7 @@ public final class Signals {
         this.unsettledNanos = time.nanoTime();
     }
 
-    /** A registration; registering the same runnable twice gives two. */
+    /** A registration of a listener. Registering the same runnable twice gives two registrations. */
     private record Listener(Runnable signal, AtomicBoolean open) {
         @Override
         public boolean equals(Object other) {

@@ -78,7 +78,7 @@ final class SnapshotInstaller {
                 && replicas.online(id).isPresent();
     }
 
-    /** Drops topics that are not in another image, and opens those that are. */
+    /** Drops the topics that the target image lacks, and opens the topics that it has. */
     private void replace(DataGroupImage target) {
         for (var placed : List.copyOf(newest.get().topics())) {
             if (target.topic(placed.topic().id()).isEmpty()) {

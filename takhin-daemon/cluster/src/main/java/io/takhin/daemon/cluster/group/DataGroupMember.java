@@ -119,8 +119,9 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     }
 
     /**
-     * Proposes validated batches, see {@link Proposer#append}. Refuses those of new producers if there are too many,
-     * and those whose append time may be too early, which retention could delete at once.
+     * Proposes validated batches, see {@link Proposer#append}. Refuses the batches of new producers if there are too
+     * many producers. Also refuses batches whose append time may be too early, because retention could delete them at
+     * once.
      */
     public CompletableFuture<Outcome<Appended>> append(PartitionId partition, Validated batches) {
         if (batches.appendTimeMs() >= 0 && clockMayBeBehind.getAsBoolean()) {
@@ -160,7 +161,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         }
     }
 
-    /** Proposes validated batches, unless they may have overtaken earlier ones of their producer. */
+    /** Proposes validated batches, unless they may have overtaken earlier batches of their producer. */
     public CompletableFuture<Outcome<Appended>> appendInOrder(PartitionId partition, Validated batches) {
         return mayHaveOvertaken(partition, batches)
                 ? CompletableFuture.completedFuture(
@@ -168,7 +169,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
                 : append(partition, batches);
     }
 
-    /** Whether a client's batches may have overtaken the first ones of their producer, which were refused. */
+    /** Whether a client's batches may have overtaken the first batches of their producer, which were refused. */
     private boolean mayHaveOvertaken(PartitionId partition, Validated batches) {
         if (batches.origin() != AppendOrigin.CLIENT) {
             return false;

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  */
 public final class LeaderWait {
 
-    /** Maximum delay, far longer than an election. After it, the client's own retries apply. */
+    /** Maximum delay of a response, far longer than an election. After this delay, the client's own retries apply. */
     private static final Duration WAIT = Duration.ofSeconds(1);
 
     /**

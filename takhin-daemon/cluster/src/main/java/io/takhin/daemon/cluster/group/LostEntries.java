@@ -177,7 +177,7 @@ public final class LostEntries {
                         + NodeFiles.nextStep(directory));
     }
 
-    /** A write that fails, for instance on a full disk, is repeated by the next run. */
+    /** Runs a write and does not throw if it fails, for instance on a full disk: the next run repeats it. */
     private static void attempt(RaftReplica group, RaftGroupMachine.Step write) {
         try {
             write.run();

@@ -53,7 +53,7 @@ final class ProducerStarts {
         return refusedUntil.computeIfAbsent(start, _ -> now + DISORDER_NANOS) - now > 0;
     }
 
-    /** Forgets all batches: those that the last leader proposed may be lost. */
+    /** Forgets all batches, because the batches that the last leader proposed may be lost. */
     synchronized void clear() {
         refusedUntil.clear();
     }

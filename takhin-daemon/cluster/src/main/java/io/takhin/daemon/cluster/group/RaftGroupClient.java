@@ -196,7 +196,7 @@ public final class RaftGroupClient {
         return Outcome.reject(Reason.NOT_READY, "group " + group.name() + " has no reachable leader");
     }
 
-    /** Tries again soon; {@code tooLate} is the outcome if the deadline is near. */
+    /** Retries after a short delay, or completes with {@code tooLate} if the deadline is near. */
     static <T> CompletableFuture<Outcome<T>> later(
             NodeTime time, Supplier<CompletableFuture<Outcome<T>>> again, long deadlineNanos, Outcome<T> tooLate) {
         return deadlineNanos - time.nanoTime() < ANSWER_NANOS

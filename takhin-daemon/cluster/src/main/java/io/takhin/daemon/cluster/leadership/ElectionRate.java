@@ -50,7 +50,7 @@ final class ElectionRate {
         return known != null && !known.starts.isEmpty() && nowMs - known.starts.getLast() < RECENT_MS;
     }
 
-    /** Forgets all Raft groups but these. */
+    /** Forgets all Raft groups except the named ones. */
     void retain(Set<String> names) {
         groups.keySet().retainAll(names);
     }

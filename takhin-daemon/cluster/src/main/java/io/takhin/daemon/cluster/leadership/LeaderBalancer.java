@@ -39,7 +39,8 @@ public final class LeaderBalancer {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
     /**
-     * A leader refuses appends during a transfer, so this is how long clients wait if the next leader has just failed.
+     * The timeout of a leadership transfer. A leader refuses appends during a transfer, so this is how long clients
+     * wait if the next leader has just failed.
      */
     public static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
 
@@ -64,7 +65,7 @@ public final class LeaderBalancer {
     private final Clock clock;
     private final long steadyForLeadershipMs;
 
-    /** Used by the thread that balances. */
+    /** Only the thread that balances the leaders uses this field. */
     private final ElectionRate elections = new ElectionRate();
 
     /**
@@ -163,7 +164,7 @@ public final class LeaderBalancer {
     }
 
     /**
-     * Whether a data group is changing its members, or is about to lose surplus ones, which may include the next
+     * Whether a data group is changing its members, or is about to lose surplus members, which may include the next
      * leader.
      */
     private boolean isMoving(DataGroupMember group) {
@@ -214,8 +215,8 @@ public final class LeaderBalancer {
     }
 
     /**
-     * The node that should lead a group. Does not depend on which nodes are reachable: nodes that see different ones
-     * would move the group back and forth.
+     * The node that should lead a Raft group. The result does not depend on which nodes are reachable: nodes that
+     * disagree about reachability would move the leadership back and forth.
      */
     private Optional<Integer> preferred(RaftGroupMember<?> group) {
         var drained = metadata.control().drained();

@@ -49,7 +49,10 @@ public record LeaderRequests(
     private static final Duration TRY = Duration.ofSeconds(3);
     private static final Duration HELD = Duration.ofMinutes(10);
 
-    /** Longer than the interval at which members report their status. */
+    /**
+     * How long a request waits for a newer status of the members. It is longer than the interval at which members
+     * report their status.
+     */
     private static final long STATUS_NANOS = 1_500_000_000;
 
     /** The leaders known to this node. */
@@ -65,7 +68,10 @@ public record LeaderRequests(
         return id.isPresent() ? String.valueOf(id.getAsInt()) : null;
     }
 
-    /** Transfers all groups that have a replica on a node to it, or the metadata group to any other node. */
+    /**
+     * Transfers to a node the leadership of all Raft groups of which it has a replica, or transfers the leadership of
+     * the metadata group to any other node.
+     */
     public LeaderTransfer.Reply transfer(LeaderTransfer.Request request, Duration timeout) {
         long deadline = groups.time().nanoTime() + timeout.toNanos();
         metadata.refresh(timeout);

@@ -20,7 +20,7 @@ public final class MemberArguments {
                 return id;
             }
         } catch (NumberFormatException _) {
-            // The same error as for a negative number.
+            // Falls through to the same error as for a negative number.
         }
         throw TakhinException.of(ErrorCode.USAGE, "\"" + text + "\" is not a node id");
     }

@@ -34,7 +34,7 @@ public record MembershipRequests(PlanExecutor executor) {
         var progress = begin(request.dryRun(), false, timeout);
         return progress.reporting(() -> {
             var members = settledMembers(progress);
-            // Half of the time is kept for the change itself.
+            // The check gets half of the remaining time. The other half is kept for the membership change itself.
             return members.all().anyMatch(node::equals)
                             && hasLostItsData(node, progress.left().dividedBy(2))
                     ? replace(node, members, addition, progress)
@@ -119,7 +119,8 @@ public record MembershipRequests(PlanExecutor executor) {
         var removed = executor.run(current -> removalIfStillEmpty(current, node, progress), progress);
         MembershipReply added;
         if (progress.dryRun) {
-            // The member is still there, so the executor would find nothing to add, and only the removal has warnings.
+            // In a dry run the member has not been removed, so the executor would find nothing to add. The addition is
+            // only forecast here; only the removal has warnings.
             var plan = addition.apply(members.without(node.id()));
             added = executor.reply(true, ChangeForecast.of(plan, executor.emptying(), executor.votes()));
         } else {

@@ -92,12 +92,15 @@ public record NodeEmptying(
         }
     }
 
-    /** How the emptying of a node is cancelled. */
+    /** The hint on how to cancel the emptying of a node. */
     static String undo(int id) {
         return "to keep the node, run takhin node undrain " + id;
     }
 
-    /** Refuses to empty a node with a replica of partitions that have lost their majority: those can't move. */
+    /**
+     * Refuses to empty a node with a replica of a data group that has lost its majority, because that replica can't
+     * move.
+     */
     void refuseLostGroups(int id) {
         var lost = outlook(List.of()).lostMajoritiesOn(id);
         if (!lost.isEmpty()) {

@@ -229,13 +229,15 @@ public record PlanExecutor(
                 });
     }
 
-    /** The rollback time, early enough that the caller still receives its result. */
+    /**
+     * The time at which an unfinished change is rolled back, early enough that the caller still receives the result.
+     */
     private long rollbackAt(Duration left) {
         long reserveMs = Math.min(5_000, left.toMillis() / 3);
         return clock.millis() + left.toMillis() - reserveMs;
     }
 
-    /** Waits for the end of a change whose start this node has applied. */
+    /** Waits for the end of a change whose start this node has applied, and returns whether the change has failed. */
     private boolean awaitFailed(MembershipChange change, MembershipPlan plan, long deadline) {
         var failed = signals.await(() -> result(change.id(), plan), deadline);
         if (failed.isPresent()) {

@@ -32,7 +32,7 @@ public final class ClusterIds {
         return foundedMs(clusterId) > foundedMs(other);
     }
 
-    /** The id with the time of the founding, for messages. */
+    /** Formats a cluster id together with the time at which the cluster was founded, for messages. */
     public static String describe(String clusterId) {
         long ms = foundedMs(clusterId);
         return ms < 0 ? clusterId : clusterId + " (founded " + Instant.ofEpochSecond(ms / 1000) + ")";

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data groups that have a replica on this node, stored in {@code groups.json}. Without the file these are those
- * that the node began with. Thread-safe.
+ * The data groups that have a replica on this node, stored in {@code groups.json}. Without the file, they are the data
+ * groups that the node began with. Thread-safe.
  */
 public final class HostedDataGroups {
 

@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * What a cluster node needs from the machine that it runs on: time, threads, random ids, the network, and a Raft server
- * with its files. {@link SystemEnvironment} is the real one. With another, everything above it runs unchanged in a
- * deterministic simulation.
+ * with its files. {@link SystemEnvironment} is the production implementation. With another implementation, the rest of
+ * the node runs unchanged in a deterministic simulation.
  */
 public interface NodeEnvironment {
 

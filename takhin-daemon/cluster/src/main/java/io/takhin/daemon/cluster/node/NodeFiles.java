@@ -4,7 +4,7 @@ import io.takhin.common.file.StateFile;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What an operator does about a node that can't continue with its files. */
+/** Gives an operator the next step for a node that can't continue with its files. */
 public final class NodeFiles {
 
     /** The file in which a node records every peer that it has met. */

@@ -171,7 +171,7 @@ public record NodeIdentity(
                 MetadataIndex.of(clusterEpoch.number(), index));
     }
 
-    /** A copy in an epoch, with or without a recovery to carry out. */
+    /** A copy in the given recovery epoch, with a pending recovery to carry out; null for none. */
     public NodeIdentity recovering(RecoveryEpoch now, @Nullable PendingRecovery next) {
         return with(now, next, established, joinedIndex);
     }

@@ -55,7 +55,7 @@ public final class RaftGroupIds {
         data();
     }
 
-    /** The metadata group. */
+    /** The id of the metadata group. */
     public UUID metadata() {
         return metadata;
     }
@@ -65,12 +65,12 @@ public final class RaftGroupIds {
         return epoch;
     }
 
-    /** The data groups that this node has at its start. */
+    /** The ids of the data groups that this node has at its start. */
     public List<UUID> data() {
         return hosted.stream().map(this::data).toList();
     }
 
-    /** A data group. */
+    /** The id of the data group with this number. */
     public UUID data(int number) {
         var id = derive(dataName(number));
         numbers.put(id, number);

@@ -23,7 +23,8 @@ public interface RaftGroupStore {
     void create() throws IOException;
 
     /**
-     * Creates the log of a data group that this node gets a replica of. Without initial voters, its leader fills it.
+     * Creates the log of a data group that this node gets a replica of. Without initial voters, the log is empty, and
+     * the leader of the data group fills it.
      */
     void create(int number, List<NodeAddress> initialVoters) throws IOException;
 

@@ -81,7 +81,8 @@ public final class PartitionAppends {
                             + partitions.groups().image().nameOf(id)));
         }
         if (!request.leaderOnly() && !group.leads()) {
-            // Only the leader validates: that stamps the append time, and a stamped batch is invalid.
+            // Only the leader validates, because validation stamps the append time, and a batch that is already stamped
+            // fails validation.
             return retriableAfterElection(
                     group, forward(new AppendEntry.Item(id, request.origin(), request.batches()), group.client()));
         }
@@ -98,7 +99,7 @@ public final class PartitionAppends {
         }
     }
 
-    /** The proposer refuses requests if this node's leadership has just ended. */
+    /** Proposes validated batches on this node. The proposer refuses them if this node's leadership has just ended. */
     private CompletableFuture<Outcome<Appended>> propose(
             PartitionId id, DataGroupMember group, Validated batches, boolean leaderOnly) {
         if (leaderOnly) {
@@ -130,7 +131,10 @@ public final class PartitionAppends {
                 .thenApply(outcome -> notOpenYet(item.partition(), outcome));
     }
 
-    /** A new partition is in the metadata before its data group has opened it. */
+    /**
+     * Adjusts the outcome of an append to a new partition, which is in the metadata before its data group has opened
+     * it.
+     */
     private Outcome<Appended> notOpenYet(PartitionId id, Outcome<Appended> outcome) {
         return outcome instanceof Outcome.Rejected<Appended>(var rejection)
                         && rejection.reason() == Reason.UNKNOWN_PARTITION

@@ -46,8 +46,8 @@ public record PartitionLookup(RaftGroups groups, StartupCatchUp readiness) {
     }
 
     /**
-     * Whether this node serves requests for a partition itself. It forwards them while it has no replica, or one that
-     * is still being copied.
+     * Whether this node serves requests for a partition itself. It forwards them while it has no replica, or while its
+     * replica is still being copied.
      */
     boolean isHere(PartitionId id, Assigned assigned) {
         return assigned.group().filter(group -> group.machine().image().has(id)).isPresent();

@@ -103,7 +103,7 @@ public final class PartitionRequests {
                 : new ReadRequest(highWatermark, request.bytesMax(), request.atLeastOneBatch(), request.isolation());
     }
 
-    /** Reflects every record that was acknowledged before the call. */
+    /** Looks up an offset. The result reflects every record that was acknowledged before the call. */
     public CompletableFuture<Outcome<OffsetAt>> offsetAt(PartitionId id, OffsetQuery query) {
         return acrossHandovers(id, HANDOVER_TIMEOUT, _ -> offsetOnce(id, query));
     }
@@ -257,7 +257,10 @@ public final class PartitionRequests {
                 });
     }
 
-    /** The end is determined only once: a command that is sent again must not delete records written meanwhile. */
+    /**
+     * Deletes all records before the current end offset. The end offset is determined only once, because a command that
+     * is sent again must not delete records written meanwhile.
+     */
     private CompletableFuture<Outcome<Long>> trimToEnd(PartitionId id, PartitionLookup.Open open, ChangeOptions how) {
         var group = open.group();
         return group.client().barrier(how.timeout()).thenCompose(whenDone(_ -> {

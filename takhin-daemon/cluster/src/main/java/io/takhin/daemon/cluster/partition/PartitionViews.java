@@ -16,7 +16,10 @@ import java.util.function.Predicate;
 /** Locations and replica states of partitions as known to this node, without requests to other nodes. */
 public record PartitionViews(PartitionLookup partitions, DataGroupLocations locations) {
 
-    /** Called for each read of each partition, so it does not collect everything that {@link #status} does. */
+    /**
+     * Whether this node leads a partition. Called for each read of each partition, so it does not collect everything
+     * that {@link #status} does.
+     */
     public Outcome<PartitionLeader> leader(PartitionId id) {
         return partitions.find(id).map(open -> {
             var group = open.group();
@@ -31,7 +34,7 @@ public record PartitionViews(PartitionLookup partitions, DataGroupLocations loca
         return partitions.sizeBytes(id);
     }
 
-    /** Without a replica on this node, the offsets are unknown. */
+    /** The status of a partition. Without a replica on this node, its offsets are unknown. */
     public Outcome<PartitionStatus> status(PartitionId id) {
         return partitions
                 .assigned(id)
@@ -57,9 +60,9 @@ public record PartitionViews(PartitionLookup partitions, DataGroupLocations loca
     }
 
     /**
-     * A new leader is reported before it serves requests, because appends can wait for it: a client that gets no leader
-     * would back off before it retries. A leader that has not opened the partition yet is not reported, because it
-     * could not accept appends.
+     * The leader and the replicas of a partition. A new leader is reported before it serves requests, because appends
+     * can wait for it: a client that gets no leader would back off before it retries. A leader that has not opened the
+     * partition yet is not reported, because it could not accept appends.
      */
     public Outcome<PartitionReplicas> replicas(PartitionId id) {
         return partitions.assigned(id).map(assigned -> {

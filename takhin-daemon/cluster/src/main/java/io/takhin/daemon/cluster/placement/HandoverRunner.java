@@ -164,7 +164,8 @@ public record HandoverRunner(DataGroups groups) {
         for (var topic : metadata.topicsOf(step)) {
             groups.command(source, new DataCommand.PlaceTopic(topic, MetadataIndex.of(metadata, logIndex)));
         }
-        // This snapshot syncs most of the records while appends continue, so that the one after the release is quick.
+        // This snapshot syncs most of the records while appends continue, so that the snapshot after the release is
+        // quick.
         groups.awaitSnapshot(source, -1);
         var states = new ArrayList<List<DataSnapshot.Topic>>();
         long index = -1;

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 public final class LeftoverLogs {
 
-    /** What the last search found. */
+    /** The logs that the last search found unclaimed. */
     private Set<PartitionId> suspects = Set.of();
 
     /**

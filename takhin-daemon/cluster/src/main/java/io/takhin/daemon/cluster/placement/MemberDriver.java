@@ -92,7 +92,9 @@ public final class MemberDriver {
         return members.voters().stream().map(NodeAddress::id).toList();
     }
 
-    /** The next membership, which differs by one node or by addresses; the present one if nothing can change now. */
+    /**
+     * The next membership, which differs by one node or by addresses; the current membership if nothing can change now.
+     */
     private Membership next(DataGroupMember group, Membership current, DataGroupPlacement placement) {
         var members = groups.metadata().membership();
         var known = new Membership(
@@ -127,7 +129,7 @@ public final class MemberDriver {
                         .isPresent();
     }
 
-    /** Whether a member has applied its own admission and all handovers, and lacks no records. */
+    /** Whether a member has applied the configuration entry that added it and all handovers, and lacks no records. */
     private boolean isComplete(int id, DataGroupMember group) {
         return id == group.nodeId()
                 ? group.machine().isDurable()

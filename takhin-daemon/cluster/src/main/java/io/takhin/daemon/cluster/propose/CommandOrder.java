@@ -24,7 +24,10 @@ public final class CommandOrder {
     private static final byte KIND = 0x7D;
     private static final int STAMP_BYTES = 1 + 3 * Long.BYTES;
 
-    /** Far more than the processes that lose replies while an attempt is delayed. */
+    /**
+     * Maximum number of senders whose epoch is remembered. It is far more than the number of processes that lose
+     * replies while one attempt is delayed.
+     */
     private static final int SENDERS_MAX = 256;
 
     /** The highest epoch of each sender that has lost a reply, least recently raised first. Guarded by {@code this}. */

@@ -27,7 +27,7 @@ public final class ForwardedEntries {
     /** An upload that receives no part for this long can be replaced by another upload. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Guarded by {@code this}, like the other fields. */
+    /** The entry that is being collected; null if there is none. Guarded by {@code this}, like the other fields. */
     private @Nullable ByteBuffer entry;
 
     private long id;
@@ -56,7 +56,10 @@ public final class ForwardedEntries {
                 Thread.ofVirtual().name("takhin-upload")::start);
     }
 
-    /** Adds a part. The last one passes the entry to {@code proposer}, on another thread, and gets its outcome. */
+    /**
+     * Adds a part. The last part passes the complete entry to {@code proposer}, on another thread, and gets the outcome
+     * of that entry.
+     */
     public synchronized CompletableFuture<Outcome<byte[]>> add(ByteBuffer part, Submitter proposer) {
         var in = part.slice().position(1);
         long sender = in.getLong();

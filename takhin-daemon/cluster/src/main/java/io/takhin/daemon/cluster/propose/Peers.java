@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /** The messages of this node to other nodes, each sent once. Thread-safe. */
 public final class Peers implements AutoCloseable {
 
-    /** Longer than the timeout of a message. */
+    /** How long a blocking call waits for a reply, in seconds. It is longer than the timeout of a message. */
     private static final long WAIT_S = 20;
 
     private final PeerMessenger client;

@@ -54,7 +54,10 @@ public final class Proposer implements AutoCloseable {
      */
     private static final int QUEUE_BYTES_MAX = 256 << 20;
 
-    /** Size of an append besides its bytes, which also limits queues of tiny ones. */
+    /**
+     * The bytes that are counted for each queued append besides its batches, so that a queue of tiny appends is limited
+     * too.
+     */
     private static final int PENDING_OVERHEAD_BYTES = 200;
 
     private static final Duration END_TIMEOUT = Duration.ofSeconds(5);
@@ -328,7 +331,7 @@ public final class Proposer implements AutoCloseable {
                 done.baseOffset(), done.endOffsetExclusive(), appendTimeMs, done.startOffset(), done.duplicate());
     }
 
-    /** Refuses queued appends; Ratis answers those in flight. Idempotent. */
+    /** Refuses the queued appends; Ratis answers the appends in flight. Idempotent. */
     @Override
     public void close() {
         List<Pending> refused;

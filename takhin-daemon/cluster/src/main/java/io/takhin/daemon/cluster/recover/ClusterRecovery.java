@@ -212,8 +212,8 @@ public record ClusterRecovery(
             return Optional.of("node " + id + " runs, but has not reported its logs (" + failure.reason()
                     + "); to continue without it, stop it");
         }
-        // A restart makes this node forget how long the others have been silent, so the accepted plan counts instead.
-        // The recovery restarts it only if there is no quorum.
+        // A restart makes this node forget how long the other nodes have been silent, so the accepted plan counts
+        // instead. The recovery restarts this node only if there is no quorum.
         boolean known = accepted.lostNodes().contains(String.valueOf(id)) && !planner.hasQuorum();
         long moreMs = accepted.survivors().contains(String.valueOf(id)) ? RESTART_TIME.toMillis() : 0;
         return !known && surveys.remainingSilenceMs(id, planner.isBetweenEpochs()) + moreMs > 0

@@ -68,7 +68,7 @@ record NodeSurvey(
         return Objects.requireNonNull(logs.get(RaftGroupIds.METADATA));
     }
 
-    /** Whether the node is no learner, according to its own log. */
+    /** Whether the node is a voter or a standby, and not a learner, according to its own log. */
     boolean isVoter() {
         return voters.stream().anyMatch(voter -> voter.id() == id());
     }

@@ -218,7 +218,10 @@ public final class RecoveryAnswers {
         T apply(T state, long index, RaftGroupMachine.Entry entry);
     }
 
-    /** The state that a replica would have after its whole log, or an earlier one if that can't be read now. */
+    /**
+     * The state that a replica would have after applying its whole log, or an earlier state if the log can't be read
+     * now.
+     */
     private static <T> T atEnd(RaftReplica group, Supplier<T> applied, Replay<T> replay) {
         var state = new ArrayList<>(List.of(applied.get()));
         try {
@@ -232,7 +235,10 @@ public final class RecoveryAnswers {
         return state.getFirst();
     }
 
-    /** The partitions of applications come before those of internal topics. */
+    /**
+     * Lists the first partitions of a data group. Partitions of applications' topics come before partitions of internal
+     * topics.
+     */
     private Partitions partitions(int group, int countMax) {
         var image = metadataAtEnd();
         return new Partitions(withReplaced(image, group)

@@ -72,7 +72,7 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
                 .hasMajority();
     }
 
-    /** The node whose metadata counts. */
+    /** The source: the node whose metadata log the recovery continues from. */
     NodeSurvey source() {
         return leader().orElseGet(() -> Collections.max(
                 surveys,
@@ -232,7 +232,10 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
                 source.node(), others.getOrDefault(true, List.of()), others.getOrDefault(false, List.of()));
     }
 
-    /** The data groups to replace, in order. While a handover step runs, only the one that ends it can be replaced. */
+    /**
+     * The data groups to replace, in order. While a handover step runs, only the data group whose replacement ends that
+     * step can be replaced.
+     */
     List<Lost> lostGroups() {
         var survivors = survivors();
         return source().groups().stream()
@@ -255,7 +258,10 @@ record RecoveryPlanner(List<NodeSurvey> surveys, int self) {
                                 && !hasMajority(target, survivors));
     }
 
-    /** Whether a data group is lost, but can't be replaced before a handover step between two others has ended. */
+    /**
+     * Whether a data group is lost, but can't be replaced before a handover step between two other data groups has
+     * ended.
+     */
     boolean waitsForHandover() {
         var lost = lostGroups();
         return !lost.isEmpty()

@@ -51,7 +51,7 @@ public final class Surveys {
     private final RecoveryAnswers own;
     private final String clusterId;
 
-    /** When the first survey was sent that a member has not answered since. */
+    /** For each silent member, when the oldest survey that it has not answered was sent. */
     private final Map<Integer, Long> unansweredNanos = new ConcurrentHashMap<>();
 
     /** Creates the sender of a node. {@code own} answers the requests that the node sends to itself. */

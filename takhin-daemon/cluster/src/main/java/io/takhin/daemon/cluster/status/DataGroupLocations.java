@@ -35,8 +35,8 @@ public final class DataGroupLocations {
     private static final long IN_SYNC_ENTRIES_MAX = 1000;
 
     /**
-     * How long the replicas of a data group are cached. Some requests need those of thousands of partitions, which
-     * belong to a few groups.
+     * How long the replicas of a data group are cached. Some requests need the replicas of thousands of partitions,
+     * which belong to a few data groups.
      */
     private static final long FRESH_NANOS = 100_000_000L;
 

@@ -95,8 +95,8 @@ public final class LeaderReports {
     }
 
     /**
-     * Notifies the other members that this node now leads a data group. Those without a replica of it would otherwise
-     * learn that only from their next poll.
+     * Notifies the other members that this node now leads a data group. Members without a replica of that data group
+     * would otherwise learn of the new leader only from their next poll.
      */
     public void announceLeadership() {
         var metadata = groups.metadata();

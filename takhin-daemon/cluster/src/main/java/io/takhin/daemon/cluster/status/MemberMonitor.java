@@ -131,7 +131,10 @@ public final class MemberMonitor {
                 CompletableFuture.allOf(answers).exceptionally(_ -> null), null, Duration.ofNanos(aliveNanos));
     }
 
-    /** The first request to a node that has crashed or restarted can fail on its old connection. */
+    /**
+     * Requests a member's status, and retries once. The first request to a node that has crashed or restarted can fail
+     * on its old connection.
+     */
     private CompletableFuture<byte[]> requestTwice(RaftMember peer) {
         return request(peer, Duration.ZERO).exceptionallyCompose(_ -> request(peer, RETRY_DELAY));
     }

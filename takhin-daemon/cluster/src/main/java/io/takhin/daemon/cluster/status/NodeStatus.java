@@ -185,7 +185,7 @@ public record NodeStatus(
                 : offline.size() >= OFFLINE_MAX || offline.contains(partition);
     }
 
-    /** The last entry of a data group that it has applied, -1 if it lacks records. */
+    /** The index of the last entry of a data group that the node has applied; -1 if the node lacks records of it. */
     public long applied(String group) {
         return complete == null ? -1 : complete.getOrDefault(group, -1L);
     }
@@ -224,7 +224,7 @@ public record NodeStatus(
             emptied = List.copyOf(emptied);
         }
 
-        /** Whether a node belongs to it, or will during the change in progress. */
+        /** Whether a node belongs to this configuration, or will during the membership change in progress. */
         public boolean has(int id) {
             return voters.contains(id) || learners.contains(id) || pending.contains(id);
         }
@@ -272,7 +272,7 @@ public record NodeStatus(
          */
         private static final long LAG_MAX = 32;
 
-        /** Two heartbeat intervals. */
+        /** The maximum time since the last reply of a follower that keeps up: two heartbeat intervals. */
         private static final long SILENT_MS_MAX = 600;
 
         private boolean keepsUp(long lastIndex) {

@@ -9,10 +9,10 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Admits this node's requests for new partitions. Each is checked together with those in flight, which the metadata
- * does not show yet; otherwise concurrent requests would all pass the check of the capacity. Other nodes may have as
- * many in flight, so near the limit each node runs one request at a time. Together they exceed the limit by at most one
- * request per other node. Thread-safe.
+ * Admits this node's requests for new partitions. Each request is checked together with the requests in flight, which
+ * the metadata does not show yet; otherwise concurrent requests would all pass the capacity check. Other nodes may have
+ * as many requests in flight, so near the limit each node runs one request at a time. Together the nodes exceed the
+ * limit by at most one request per other node. Thread-safe.
  */
 final class PendingPartitions {
 

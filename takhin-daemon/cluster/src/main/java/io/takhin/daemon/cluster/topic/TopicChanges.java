@@ -184,7 +184,7 @@ public final class TopicChanges {
                                 how)));
     }
 
-    /** Stores another replication factor for a topic; its replicas follow. */
+    /** Stores another replication factor for a topic; replicas are added or removed afterwards. */
     public CompletableFuture<Outcome<TopicState>> setReplicationFactor(String name, int replicas, ChangeOptions how) {
         return metadata.within(
                 how.timeout(),

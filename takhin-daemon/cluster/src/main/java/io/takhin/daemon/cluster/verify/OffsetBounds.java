@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 record OffsetBounds(Range before, Range after) {
 
-    /** The offsets of a deleted or released partition, which follow all others. */
+    /** The offsets that stand for a deleted or released partition. They are higher than all other offsets. */
     static final Range GONE = new Range(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
 
     /** Whether two replicas can have had the same offsets at the index. */

@@ -181,7 +181,10 @@ final class PartitionComparison {
             excludeMinority(digests, (one, other) -> one.hash().equals(other.hash()));
         }
 
-        /** Removes the replicas that could read fewer batches than another. Their hashes prove no difference. */
+        /**
+         * Excludes the replicas that could read fewer batches than another replica, because their decompression limit
+         * is lower. A different hash does not prove that such a replica differs.
+         */
         private void excludeLimited(Map<Integer, LogDigest> digests) {
             int fewest = digests.values().stream()
                     .mapToInt(LogDigest::oversized)

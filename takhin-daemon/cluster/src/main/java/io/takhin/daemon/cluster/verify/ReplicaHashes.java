@@ -29,7 +29,7 @@ public final class ReplicaHashes {
 
     private static final int HASH_BYTES = 16;
 
-    /** Less than the timeout of a message between nodes. */
+    /** How long one request waits for this replica. It is less than the timeout of a message between nodes. */
     private static final Duration HASH_WAIT = Duration.ofSeconds(3);
 
     private final RaftGroups groups;
@@ -110,7 +110,10 @@ public final class ReplicaHashes {
                 + groups.replicas().offline().problem(id).orElse("it has no log");
     }
 
-    /** Lets the peer repeat its request for as long as this replica is catching up. */
+    /**
+     * Waits until this replica has applied an index. If the replica is still catching up at the timeout, the failure
+     * asks the peer to repeat its request.
+     */
     private static void awaitApplied(RaftGroupMember<?> group, long index) throws IOException {
         var states = group.states();
         long before = states.lastApplied();
