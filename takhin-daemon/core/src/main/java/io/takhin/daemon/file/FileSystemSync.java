@@ -16,7 +16,10 @@ public final class FileSystemSync implements AutoCloseable {
 
     private final Path directory;
 
-    /** Kept open: an error is reported only to descriptors that were open when it happened. */
+    /**
+     * The file descriptor. It is kept open, because Linux reports a write error only to descriptors that were open when
+     * the error happened.
+     */
     private final int descriptor;
 
     private FileSystemSync(Path directory, int descriptor) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** Linux file functions that Java does not provide. Thread-safe. */
 final class LibC {
 
-    /** Linux before 5.8 does not report write errors to callers of syncfs. */
+    /** Matches Linux 5.8 and later. Earlier kernels do not report write errors to callers of syncfs. */
     private static final Pattern KERNEL = Pattern.compile("(?:[6-9]|\\d\\d|5\\.(?:[89]|\\d\\d))\\b.*");
 
     private static final int SYNC_FILE_RANGE_WRITE = 2;

@@ -10,7 +10,10 @@ final class Linux implements OperatingSystem {
     private static final int GROUP_AND_OTHERS = 0_077;
     private static final int KIB_SHIFT = 10;
 
-    /** The launchers set the umask, because the first call of a system function from Java takes a tenth of a second. */
+    /**
+     * Sets the umask only if the launcher has not. The launchers set it because the first call of a system function
+     * from Java takes a tenth of a second.
+     */
     @Override
     public void protectNewFiles() throws IOException {
         if (!line("self/status", "Umask:").equals(Optional.of("0077")) && LibC.available()) {

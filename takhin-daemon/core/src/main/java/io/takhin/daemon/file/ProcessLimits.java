@@ -17,7 +17,7 @@ import java.lang.management.ManagementFactory;
  */
 public record ProcessLimits(long files, long filesMax, long mappings, long mappingsMax) {
 
-    /** A quarter of the descriptors is reserved for connections. */
+    /** The share of the file descriptors that files may use. The remaining quarter is reserved for connections. */
     private static final double FILES_SHARE = 0.75;
 
     /** Without this limit, clients could take the descriptors that the Raft log and the partitions need. */
@@ -27,7 +27,7 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
             value = "further connections are closed")
     private static final double CONNECTIONS_SHARE = 0.25;
 
-    /** For jars, Raft logs, checkpoints and the logs that are being opened. */
+    /** File descriptors reserved for jars, Raft logs, snapshots and the logs that are being opened. */
     private static final int FILES_RESERVED = 200;
 
     /**
@@ -47,7 +47,10 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
             value = "the logs that were used least recently are closed")
     private static final int OPEN_LOG_HEAP_BYTES = 12 << 10;
 
-    /** With fewer open logs, a node could spend its time on opening and closing the logs of its coordinators. */
+    /**
+     * The lower bound for the limit on open logs. With fewer open logs, a node could spend its time on opening and
+     * closing the logs of its coordinators.
+     */
     private static final int OPEN_LOGS_MIN = 128;
 
     private static final int MIB_SHIFT = 20;
@@ -71,7 +74,10 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
                 : Integer.MAX_VALUE;
     }
 
-    /** Counting needs a descriptor itself, and the JDK reports the lack of one as an error. */
+    /**
+     * The number of open file descriptors. Counting needs a descriptor itself, so the JDK throws an error if none is
+     * left; the result is then the maximum.
+     */
     private static long openFiles(UnixOperatingSystemMXBean unix) {
         try {
             return unix.getOpenFileDescriptorCount();
@@ -91,7 +97,7 @@ public record ProcessLimits(long files, long filesMax, long mappings, long mappi
         return (int) Math.max(1, Math.min(byFiles, Math.max(OPEN_LOGS_MIN, byHeap)));
     }
 
-    /** The number of partitions that a heap allows. Resting ones need no descriptors. */
+    /** The number of partitions that a heap allows. File descriptors are no limit, because closed logs need none. */
     public static PartitionCapacity partitions(MemoryBudget memory) {
         return new PartitionCapacity(
                 (int) Math.min(Integer.MAX_VALUE, memory.bytes(MemoryShare.PARTITIONS) / PARTITION_HEAP_BYTES),

@@ -22,12 +22,15 @@ public final class ClientPattern {
     private static final String TOO_LARGE =
             "the regular expression has more than " + CHARS_MAX + " characters with its repetitions written out";
 
-    /** A class such as \pL has hundreds of ranges. */
+    /** The length that is counted for a Unicode class such as \pL, which has hundreds of ranges. */
     private static final int UNICODE_CLASS_CHARS = 100;
 
     private static final Pattern REPETITION = Pattern.compile("\\{(\\d{1,9})(?:,(\\d{0,9}))?}");
 
-    /** Sets flags for the rest of its group. It matches nothing, so a repetition after it applies to what is before. */
+    /**
+     * Matches a construct that sets flags for the rest of its group. That construct matches no text, so a repetition
+     * after it applies to the preceding element.
+     */
     private static final Pattern FLAGS = Pattern.compile("\\(\\?[a-zA-Z-]*+\\)");
 
     private static final Pattern IGNORES_CASE = Pattern.compile("\\(\\?[a-zA-Z-]*i");

@@ -97,7 +97,7 @@ public final class MemoryBudget {
         return Math.min(wantedBytes, Math.max(bytes(share, false), bytes(share, true)));
     }
 
-    /** Adds a consumer that limits itself to the reported pools. */
+    /** Adds a memory consumer that enforces its own limit to the pools whose usage is reported. */
     public void show(MemoryShare share, LongSupplier bytesMax, LongSupplier usedBytes) {
         pools.add(() -> new BytePool.Usage(share.poolName(), usedBytes.getAsLong(), bytesMax.getAsLong(), 0));
     }
@@ -117,7 +117,7 @@ public final class MemoryBudget {
                 .toList();
     }
 
-    /** The reason for the health while new producers are delayed. */
+    /** The health message while new producers are delayed for lack of memory; empty otherwise. */
     public Optional<String> delayedProducers() {
         return Optional.ofNullable(limits.get(MemoryShare.PRODUCER_STATE))
                 .filter(StateLimit::isFull)

@@ -42,7 +42,7 @@ public enum MemoryShare {
     PRODUCER_STATE(10),
     /** What a node keeps for every partition. */
     PARTITIONS(10),
-    /** The logs that are open. They may also use what is free of {@link #PARTITIONS}. */
+    /** The logs that are open. They may also use the unused part of {@link #PARTITIONS}. */
     OPEN_LOGS(10, 4);
 
     private final int percent;

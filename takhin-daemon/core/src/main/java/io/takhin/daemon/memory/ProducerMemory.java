@@ -26,12 +26,12 @@ public final class ProducerMemory {
     /** How often the callers of {@link #relief} check the usage. */
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
-    /** What clients and the health report while the memory is full. */
+    /** The message for clients and for the health report while the memory is full. */
     public static final String DELAYED = "new producers are delayed because those of the last "
             + ProducerExpiry.IDLE_MIN.toMinutes()
             + " minutes fill the memory; reuse producers, or give all nodes a larger heap (-Xmx in TAKHIN_JAVA_OPTS)";
 
-    /** From this usage on, idle producers are forgotten early. It is below the level at which the health warns. */
+    /** From this usage on, idle producers are forgotten early. It is below the usage that causes a health warning. */
     private static final int PRESSURE_PERCENT = 65;
 
     /** The usage that forgetting idle producers aims for, if enough of them are idle. */

@@ -36,13 +36,16 @@ public final class StateLimit {
     private static final int ANY_OWNER_PERCENT = 60;
     /** The maximum share of a single owner once the usage exceeds {@code ANY_OWNER_PERCENT}. */
     private static final int OWNER_PERCENT = 50;
-    /** From this usage on, the health warns. */
+    /** From this usage on, the health report has a warning. */
     private static final int WARN_PERCENT = 70;
 
     /** How far the state may exceed the limit after a restart with a smaller heap. */
     private static final int EXCESS_FACTOR = 3;
 
-    /** How long unused state is kept while there is much. Longer than clients retry, and than most transactions. */
+    /**
+     * How long unused state is kept once early expiry begins. It is longer than clients retry, and longer than most
+     * transactions.
+     */
     private static final Duration EARLY_EXPIRY = Duration.ofMinutes(15);
 
     private static final Duration EXPIRY_MIN = Duration.ofMinutes(5);
@@ -108,7 +111,7 @@ public final class StateLimit {
         return usedBytes.getAsLong() + bytes <= bytesMax() / PERCENT * RESERVE_PERCENT;
     }
 
-    /** Whether so much of the limit is used that the health warns. */
+    /** Whether so much of the limit is used that the health report has a warning. */
     public boolean isLarge() {
         long max = bytesMax();
         // The limit can be 0: when a node loses its last part of the state, that part is still counted for a moment.

@@ -12,7 +12,10 @@ import java.util.function.Supplier;
  */
 public final class LeaderReply {
 
-    /** A leader that hands over its leadership answers its pending requests well within this time. */
+    /**
+     * The delay before the first check for a new leader. A leader that transfers its leadership answers its pending
+     * requests well within this time.
+     */
     private static final Duration FIRST_CHECK = Duration.ofMillis(500);
 
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);

@@ -20,7 +20,9 @@ public record NodeCondition(boolean serving, List<Health.Reason> problems) {
     /** A node whose listeners do not serve clients yet. */
     public static final NodeCondition STARTING = new NodeCondition(false, List.of());
 
-    /** A busy machine can delay a node's checks of itself for some seconds. */
+    /**
+     * The age from which a condition counts as stale. A busy machine can delay a node's self-checks for some seconds.
+     */
     private static final Duration AGE_MAX = Duration.ofSeconds(15);
 
     /** Copies the list. */

@@ -47,7 +47,9 @@ public record ProbeCheck(String name, Problem problem, Action action, Blocked bl
         this(name, Problem.PROBE_FAILED, action);
     }
 
-    /** A check that fails while a problem is observed elsewhere. It is reported if it persists. */
+    /**
+     * Creates a check that fails while {@code problem} returns a message. The failure is reported only if it persists.
+     */
     public static ProbeCheck of(String name, Supplier<Optional<String>> problem) {
         return new ProbeCheck(name, () -> {
             var found = problem.get();

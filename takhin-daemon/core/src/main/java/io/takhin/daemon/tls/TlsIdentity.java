@@ -59,7 +59,7 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain, List<X509
         }
     }
 
-    /** The context of a client without a certificate, which trusts these CAs, or without any those of the JDK. */
+    /** The context of a client without a certificate. It trusts these CAs, or the JDK's CAs if the list is empty. */
     public static SSLContext trusting(List<X509Certificate> cas) {
         try {
             var context = SSLContext.getInstance("TLS");

@@ -117,7 +117,7 @@ public record ClusterPlacement(
         if (number < 0 || number >= nextNumber) {
             return Optional.empty();
         }
-        // A placement is at the index of its number, unless groups before it were retired.
+        // A placement's list index equals its data group number, unless data groups before it were retired.
         int index = Math.min(number, groups.size() - 1);
         while (index > 0 && groups.get(index).group() > number) {
             index--;

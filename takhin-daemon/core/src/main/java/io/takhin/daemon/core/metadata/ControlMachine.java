@@ -31,8 +31,8 @@ final class ControlMachine {
     private static final int CONFIG_CHARS_MAX = 500_000;
 
     /**
-     * The number of removed nodes that stay marked as emptied. If such a node returns, the mark shows it that it does
-     * not hold the last copy of any records.
+     * The number of removed nodes that stay marked as emptied. If such a node returns, the mark tells the node that it
+     * does not hold the last copy of any records.
      */
     private static final int REMOVED_MAX = 32;
 

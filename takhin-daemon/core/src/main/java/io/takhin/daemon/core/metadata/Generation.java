@@ -25,7 +25,7 @@ public record Generation(int number, int epochBase, List<Integer> recoveries) {
      */
     static final int RANGE_SIZE = 1_000_000;
 
-    /** Later recovery epochs share a range, so that leader epochs stay below 2^31. */
+    /** The number of the last range. Later recovery epochs share a range, so that leader epochs stay below 2^31. */
     private static final int RANGES = 1000;
 
     /** Copies the list. */

@@ -59,7 +59,7 @@ public final class MetadataImage {
     private final PMap<String, TopicId> ids;
     private final PMap<String, String> collisionKeys;
 
-    /** Negative until it is counted. */
+    /** The cached number of partitions; negative until they are counted. */
     private volatile long partitionCount = -1;
 
     private volatile long configChars = -1;

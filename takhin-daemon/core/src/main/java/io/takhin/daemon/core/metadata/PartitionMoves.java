@@ -13,7 +13,7 @@ public final class PartitionMoves {
     private final MetadataImage image;
     private final Map<PartitionId, ReplicaTarget> requested;
 
-    /** Indexes the requested moves, so an instance should serve many partitions. */
+    /** Indexes the requested moves. Callers should therefore reuse an instance for many partitions. */
     public PartitionMoves(MetadataImage image) {
         this.image = image;
         this.requested = RequestedMove.byPartition(image.control().placement().requested());
@@ -48,9 +48,9 @@ public final class PartitionMoves {
 
     /**
      * The nodes that a partition is moving to, or waiting to move to, the preferred leader first; empty if it stays.
-     * While a change of the replication factor waits, no nodes are chosen yet, and the present ones are returned.
+     * While a change of the replication factor is pending, no nodes are chosen yet, and the current nodes are returned.
      *
-     * @param now the nodes that have it, sorted; empty if they are unknown
+     * @param now the nodes that have a replica of the partition, sorted; empty if they are unknown
      */
     public Optional<List<Integer>> destination(PartitionId id, List<Integer> now) {
         var placed = placement(id).map(group -> group.ordered(group.nodes()));

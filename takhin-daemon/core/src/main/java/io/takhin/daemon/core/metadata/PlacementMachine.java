@@ -97,7 +97,7 @@ public final class PlacementMachine {
         return accept(image, next.balancing(true).requesting(RequestedMove.grouped(targets)), List.of());
     }
 
-    /** Places groups on nodes, and adds those with new numbers. */
+    /** Places data groups on nodes, and adds the data groups that have new numbers. */
     static Decision place(MetadataImage image, List<DataGroupPlacement> wanted) {
         var next = image.control().placement();
         for (var placement : wanted) {
@@ -194,7 +194,7 @@ public final class PlacementMachine {
                 : decision;
     }
 
-    /** Lets an existing data group take over partitions of one with a lower number on the same nodes. */
+    /** Lets an existing data group take over the partitions of a data group with a lower number on the same nodes. */
     static Decision merge(MetadataImage image, DataGroupPlacement child) {
         var all = image.control().placement();
         var parent = child.source().flatMap(all::group);

@@ -24,7 +24,10 @@ import java.util.stream.IntStream;
  */
 final class ReassignmentMachine {
 
-    /** Each list of nodes needs a data group. The other half of the groups is left for splitting partitions off. */
+    /**
+     * Maximum number of different node lists in reassignments. Each list needs a data group, and half of the data
+     * groups are reserved for splitting partitions off.
+     */
     @Limit(
             of = "Different lists of nodes in reassignments, until takhin cluster balance",
             value = "refused with INVALID_REPLICA_ASSIGNMENT")

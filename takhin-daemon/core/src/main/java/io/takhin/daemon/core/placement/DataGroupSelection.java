@@ -90,8 +90,8 @@ record DataGroupSelection(PlacementView view, Set<Integer> busy) {
     }
 
     /**
-     * This node may not know how far a move has progressed, so any mixture of the old and the new nodes must have a
-     * reachable majority.
+     * Whether a moving data group has a reachable majority. This node may not know how far the move has progressed, so
+     * any mixture of the old and the new nodes must have a reachable majority.
      */
     private boolean hasMajorityDuringMove(DataGroupPlacement group, List<Integer> members) {
         long unreachable = Stream.concat(members.stream(), group.nodes().stream())

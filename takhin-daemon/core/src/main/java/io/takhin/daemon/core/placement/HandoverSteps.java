@@ -29,7 +29,8 @@ public final class HandoverSteps {
         int most = Math.clamp(image.partitionCount() / STEPS, HandoverStep.PART_MAX, HandoverStep.PARTITIONS_MAX);
         int wanted = Math.min(most, all ? left : Math.max(0, left - image.partitionsIn(to)) / 2);
         var next = new ArrayList<PartitionId>();
-        // First each topic is divided evenly. Then topics with an odd number of partitions give one more.
+        // Each topic is first divided evenly. Then each topic with an odd number of partitions gives the target one
+        // more partition.
         for (int surplusMin = all ? Integer.MIN_VALUE : 2;
                 next.size() < Math.min(wanted, HandoverStep.PART_MAX);
                 surplusMin--) {

@@ -15,12 +15,12 @@ public final class MemberSteps {
     private MemberSteps() {}
 
     /**
-     * The next members, which differ by one node; the present ones if nothing can change now. Missing nodes join first,
-     * and the others leave only when all nodes of the placement have the records.
+     * The next members, which differ by one node; the current members if nothing can change now. Missing nodes join
+     * first, and surplus members leave only when all nodes of the placement have the records.
      *
      * @param ready whether a node has opened an empty replica for this version of the placement
-     * @param complete whether a member has applied its own admission, and lacks no records
-     * @param leavesFirst orders the members that leave, after those that are not complete
+     * @param complete whether a member has applied the configuration entry that added it, and lacks no records
+     * @param leavesFirst the order in which members leave; members that are not complete leave before all others
      */
     public static List<Integer> next(
             List<Integer> members,
@@ -33,7 +33,8 @@ public final class MemberSteps {
         if (!adding.isEmpty()) {
             adding.stream().filter(ready::test).findFirst().ifPresent(next::add);
         } else if (!placement.isAbandoned() && placement.nodes().stream().allMatch(complete::test)) {
-            // The majority of the remaining members must not depend on one that has no replica yet, or does not answer.
+            // The majority of the remaining members must not depend on a member that has no replica yet, or does not
+            // answer.
             placement.removing(members).stream()
                     .min(Comparator.comparing((Integer node) -> complete.test(node))
                             .thenComparing(leavesFirst))
@@ -43,8 +44,8 @@ public final class MemberSteps {
     }
 
     /**
-     * Whether a replica is not needed any more: its group has committed a configuration without it, which is newer than
-     * any that admits it.
+     * Whether a replica is not needed any more: its data group has committed a configuration without the node, which is
+     * newer than any configuration that includes the node.
      *
      * @param own the newest configuration in the replica's log
      * @param committed a committed configuration that a leader has reported

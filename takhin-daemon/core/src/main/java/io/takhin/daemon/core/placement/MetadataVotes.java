@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
  */
 public record MetadataVotes(List<Node> nodes, int leader) {
 
-    /** With fewer racks, one of them holds at least half of any choice of voters. */
+    /**
+     * The minimum number of racks for standbys. With fewer racks, one rack holds at least half of any choice of voters.
+     */
     private static final int RACKS_MIN = 3;
 
     /** Whether a node can use a vote. */

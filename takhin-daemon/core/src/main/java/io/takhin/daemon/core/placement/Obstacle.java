@@ -11,7 +11,7 @@ import io.takhin.common.error.TakhinException;
  */
 public record Obstacle(String problem, String nextStep) {
 
-    /** Both parts in one line. */
+    /** The problem and the next step in one line. */
     public String text() {
         return problem + ": " + nextStep;
     }

@@ -187,7 +187,8 @@ public final class PlacementPlanner {
         return merges.idle()
                 .<MetadataCommand>map(group -> new MetadataCommand.RetireGroup(group.group()))
                 .or(() -> requestedMoves.stream()
-                        // A data group that is moving already is redirected at once, which also cancels a move.
+                        // A data group that is already moving gets its new placement at once. That is also how a move
+                        // is cancelled.
                         .filter(next -> !view.state(next).isSettled(current(next)) || copies.admit(next))
                         .findFirst()
                         .map(MetadataCommand.StartRequestedMove::new))

@@ -184,7 +184,7 @@ final class Placer {
                 && move.adding().stream().allMatch(node -> fits(node, move.sizeBytes(), FREE_WANTED));
     }
 
-    /** A node that is not a voter any more counts as lost. */
+    /** Whether a node is lost. A node that is not a voter any more counts as lost too. */
     private boolean isLost(int node) {
         return !nodes.containsKey(node) || is(node, State.LOST);
     }

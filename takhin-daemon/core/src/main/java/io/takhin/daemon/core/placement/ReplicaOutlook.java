@@ -33,7 +33,10 @@ public record ReplicaOutlook(
         List<PlacementNode> nodes,
         Supplier<List<PlacementMove>> predictedMoves) {
 
-    /** With fewer racks, one of them has at least half of the replicas of each partition. */
+    /**
+     * The minimum number of racks that survives the loss of one rack. With fewer racks, one rack has at least half of
+     * the replicas of each partition.
+     */
     private static final int RACKS_MIN = 3;
 
     /** Copies the lists. */
@@ -108,7 +111,7 @@ public record ReplicaOutlook(
         if (!group.placement().has(node) || mayLeave(group, node, moves)) {
             return Optional.empty();
         }
-        // The planner has found no destination. A node that may return soon would be one.
+        // The planner has found no destination. An unreachable node that may return soon could become the destination.
         for (var other : nodes) {
             if (other.state() == State.UNREACHABLE && !staying.contains(other.id())) {
                 return Optional.of(waitsFor(other.id(), node));

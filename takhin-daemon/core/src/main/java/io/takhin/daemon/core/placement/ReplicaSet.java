@@ -83,7 +83,7 @@ public record ReplicaSet(
                         .orElse("start " + some(1, others))));
     }
 
-    /** Names some nodes of which {@code count} are needed. */
+    /** Formats a choice of {@code count} of these nodes for a message, such as "node 1 or node 2". */
     private static String some(int count, List<Integer> nodes) {
         var names = nodes.stream().map(node -> "node " + node).toList();
         if (count == 1 || count == nodes.size()) {

@@ -76,7 +76,10 @@ final class Requests {
                 .toList();
     }
 
-    /** The heaviest partitions of a data group are known; the others are assumed to be of equal size. */
+    /**
+     * Estimates the size of some partitions of a data group. The sizes of its heaviest partitions are known; the other
+     * partitions are assumed to be of equal size.
+     */
     private long sizeBytes(DataGroupPlacement group, List<PartitionId> partitions) {
         var load = view.state(group).load();
         var known = load.heaviest().stream()

@@ -31,7 +31,7 @@ record Splits(PlacementView view) {
 
     private static final double SKEW = 1.5;
 
-    /** Less than this many bytes are not worth a data group of their own. */
+    /** A part of a split that is smaller than this many bytes does not justify a data group of its own. */
     static final long PART_BYTES_MIN = 16 << 20;
 
     /** When a skewed data group is split, the smaller part has at least this fraction of the group's load. */
@@ -143,7 +143,8 @@ record Splits(PlacementView view) {
     }
 
     private boolean isSkewed(DataGroupPlacement group, Measure measure) {
-        // If every node has a replica, a split gains nothing in size. It does spread the work of leading.
+        // If every node has a replica, a split does not reduce what any node stores. It does distribute the leader's
+        // write load.
         return (measure == Measure.WRITES || group.replicas() < view.nodes.size())
                 && measure.of(view.load(group.group())) > SKEW * fairShare(view, group.replicas(), measure);
     }

@@ -31,7 +31,7 @@ public record MirroredBatches(long from, long startOffset, long sinceMs, boolean
 
     private static final long WITHOUT_TRANSACTION = 1L << 61;
 
-    /** Leaves room for all later records. */
+    /** The highest offset that is accepted from a source. It leaves room for all later records. */
     private static final long OFFSET_MAX = 1L << 62;
 
     private static final int HEADER_BYTES = 8 + 8 + 8 + 1;

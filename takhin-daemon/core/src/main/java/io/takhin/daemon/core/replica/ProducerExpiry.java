@@ -63,7 +63,7 @@ public final class ProducerExpiry {
      */
     public static Optional<ShrinkProducers> shrink(
             Collection<DataGroupImage> groups, int batchesMax, long bytesMin, long nowMs) {
-        // The margin spares appends that are proposed after this moment, but before the command.
+        // The margin keeps the last-seen time of appends that are proposed after this moment, but before the command.
         var command = new ShrinkProducers(batchesMax, nowMs + IDLE_MIN.toMillis());
         long changed = sample(groups).stream()
                 .filter(sample -> !sample.state

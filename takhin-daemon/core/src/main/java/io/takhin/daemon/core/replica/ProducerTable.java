@@ -25,7 +25,7 @@ import org.pcollections.TreePMap;
 public final class ProducerTable extends AbstractMap<Long, ProducerState> {
     static final ProducerTable EMPTY = new ProducerTable(TreePMap.empty(), 0, 0);
 
-    /** A page is split at this size. Larger pages save memory, and smaller ones time for each append. */
+    /** A page is split at this size. Larger pages save memory, and smaller pages make each append faster. */
     private static final int PAGE_BYTES = 1024;
 
     /** The pages by their first id; none is empty. */

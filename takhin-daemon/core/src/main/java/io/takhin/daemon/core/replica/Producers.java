@@ -16,7 +16,7 @@ public record Producers(ProducerTable byId) {
     /** The first producer id of {@link MirroredBatches}. */
     public static final long MIRRORED_IDS = 1L << 62;
 
-    /** The producers of a partition may take this much memory, whatever those of other partitions take. */
+    /** The producers of a partition may take this much memory, however much the producers of other partitions take. */
     public static final int FEW_BYTES = 1 << 10;
 
     /** The producers of a map. */
@@ -100,7 +100,7 @@ public record Producers(ProducerTable byId) {
                 : this;
     }
 
-    /** A copy in which all open transactions are in doubt. */
+    /** A copy in which all open transactions are marked as in doubt: their markers may have been lost in a recovery. */
     public Producers inDoubt() {
         return map(state -> state.transaction() == ProducerState.Transaction.OPEN
                 ? state.in(ProducerState.Transaction.IN_DOUBT)

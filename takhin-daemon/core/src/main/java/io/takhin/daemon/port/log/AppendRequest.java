@@ -17,8 +17,8 @@ import java.nio.ByteBuffer;
 public record AppendRequest(ByteBuffer batches, AppendOrigin origin, boolean durable, boolean leaderOnly) {
 
     /**
-     * State of a coordinator on this node, or a transaction marker. Never forwarded: the coordinator of another leader
-     * assigns its own offsets.
+     * Creates a request that appends the state of a coordinator on this node, or a transaction marker. It is never
+     * forwarded, because the coordinator of another leader assigns its own offsets.
      */
     public static AppendRequest fromCoordinator(ByteBuffer batches) {
         return new AppendRequest(batches, AppendOrigin.COORDINATOR, true, true);

@@ -38,7 +38,10 @@ public enum OfflineCause {
                 || String.valueOf(failure.getMessage()).contains("Too many open files");
     }
 
-    /** The JDK has no own exception for ENOSPC and EDQUOT, but keeps their text. */
+    /**
+     * Whether an exception's message reports a full disk. The JDK has no exception types for ENOSPC and EDQUOT, but
+     * keeps their text.
+     */
     private static boolean isFull(String message) {
         return message.endsWith("No space left on device") || message.endsWith("Disk quota exceeded");
     }

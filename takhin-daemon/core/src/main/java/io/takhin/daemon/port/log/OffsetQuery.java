@@ -15,7 +15,7 @@ public sealed interface OffsetQuery {
      */
     record AtTime(long timestampMs, Isolation isolation) implements OffsetQuery {
 
-        /** Includes all committed records. */
+        /** A lookup with the isolation level READ_UNCOMMITTED, which sees all records up to the high watermark. */
         public AtTime(long timestampMs) {
             this(timestampMs, Isolation.READ_UNCOMMITTED);
         }

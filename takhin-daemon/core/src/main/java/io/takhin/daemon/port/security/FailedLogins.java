@@ -27,8 +27,8 @@ final class FailedLogins {
     private static final int USER_INTERVAL_MS = 500;
 
     /**
-     * The wait for a user is short, because clients with the right password may share an address with clients that
-     * retry a wrong password, as behind NAT.
+     * The maximum wait for a user. It is short, because clients with the right password may share an address with
+     * clients that retry a wrong password, as behind NAT.
      */
     private static final long USER_WAIT_MAX_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -42,7 +42,10 @@ final class FailedLogins {
     private static final long WAIT_MAX_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long FORGET_NS = TimeUnit.MINUTES.toNanos(10);
 
-    /** Limits the memory that clients can use. The entry that was used least recently is dropped. */
+    /**
+     * Maximum number of entries, which limits the memory that clients can use. The least recently used entry is
+     * dropped.
+     */
     private static final int ENTRIES_MAX = 10_000;
 
     private static final String ALL_USERS = "";

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 public record IneffectiveAcls(SecurityState state, Optional<IdentityProvider> provider) {
 
     /**
-     * The forms of {@link java.net.InetAddress#getHostAddress}, with which the host is compared as text, or a range.
+     * Matches the valid hosts of an ACL: the wildcard, an address range, or an address in the form of
+     * {@link java.net.InetAddress#getHostAddress}, with which the host is compared as text.
      */
     private static final Pattern HOST =
             Pattern.compile("\\*|\\d+(\\.\\d+){3}|[0-9a-f]+(:[0-9a-f]+){7}(%.+)?|[0-9a-fA-F.:]+/\\d+");

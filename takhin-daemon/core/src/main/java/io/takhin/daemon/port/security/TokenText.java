@@ -20,7 +20,7 @@ public record TokenText(String id, String secret) {
     private static final int ID_BYTES = 6;
     private static final int SECRET_BYTES = 32;
 
-    /** Longer secrets from clients are not hashed. A generated one has 43 characters. */
+    /** Maximum length of a secret; longer secrets from clients are not hashed. A generated secret has 43 characters. */
     private static final int SECRET_CHARS_MAX = 64;
 
     public static TokenText generate() {
