@@ -29,7 +29,7 @@ public final class RatisForms {
 
     /** The peer id of a member; derived from its address if its node id is unknown. */
     public static RaftPeerId id(RaftMember member) {
-        // With a node's own id, Ratis would remember a wrong address.
+        // A made-up id is used because Ratis would otherwise remember a wrong address under a real node's id.
         return member.id() == RaftMember.UNKNOWN ? RaftPeerId.valueOf("at-" + member.address()) : id(member.id());
     }
 

@@ -75,8 +75,8 @@ public final class AppliedState {
     private boolean applying;
 
     /**
-     * The machine already has all entries up to this one, from a snapshot. If Ratis passes one of them again, it is
-     * skipped.
+     * The machine already has all entries up to this position, from a snapshot. If Ratis passes one of these entries
+     * again, it is skipped.
      */
     private LogPosition included = LogPosition.START;
 
@@ -86,7 +86,7 @@ public final class AppliedState {
     /** Whether the snapshot of the last installed state could not be written. */
     private boolean isUnwritten;
 
-    /** Volatile because it is also read without the lock. */
+    /** The position of the last applied entry. Volatile because it is also read without the lock. */
     private volatile LogPosition last = LogPosition.START;
 
     /**

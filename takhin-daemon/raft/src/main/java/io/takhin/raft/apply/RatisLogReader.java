@@ -38,7 +38,8 @@ record RatisLogReader(RaftServer server, RaftGroupId group) implements RaftLogRe
         var division = server.getDivision(group);
         long term = division.getInfo().getCurrentTerm();
         if (snapshot.at().term() > term) {
-            // With such a snapshot, the next start would take the file with the stored term and vote for outdated.
+            // After installing such a snapshot, the next start would treat the file with the stored term and vote as
+            // outdated.
             throw new IOException("the snapshot is of a later term than this replica knows");
         }
         var guard = LogGuard.of(division);

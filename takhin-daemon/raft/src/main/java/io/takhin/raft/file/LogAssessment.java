@@ -66,8 +66,8 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
     }
 
     /**
-     * The last entry that the replica certainly had. No crash destroys the mark, so if the mark is missing, an unclear
-     * end of the log counts as a loss.
+     * The last entry that the replica certainly had. No crash destroys the log mark, so if the mark is missing, an
+     * unclear end of the log counts as a loss.
      */
     LogPosition reached() {
         var shown = lastEvidencedEntry();
@@ -92,7 +92,7 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
     /** Whether the replica has certainly acknowledged nothing beyond {@link #reached}. */
     boolean isBounded() {
         if (isMarkExact()) {
-            // A mark before the snapshot may come from an older copy of the whole log.
+            // A log mark that is before the snapshot may come from an older copy of the whole log.
             return !snapshot.isAheadOf(mark.synced());
         }
         return !segments.isEmpty()

@@ -178,7 +178,7 @@ public final class OfflineLog {
                     .build());
         }
         RaftLogRecovery.reduce(files, current, true);
-        // A log must never be of a later term than the stored one.
+        // The term is stored first, because a log must never have entries of a later term than the stored term.
         meta.withVote(newTerm, "").write(current);
         RaftFiles.writeOpenSegment(current, meta.logId(), entries);
         RaftFiles.writeState(

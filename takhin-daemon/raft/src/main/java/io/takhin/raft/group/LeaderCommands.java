@@ -84,8 +84,9 @@ final class LeaderCommands {
     }
 
     /**
-     * The priority of all members. It has no effect, because all have the same, but Ratis ignores a change of addresses
-     * unless something else changes as well.
+     * The priority for all members in the next configuration. It has no effect on elections, because all members have
+     * the same priority. It is toggled when an address changes, because Ratis ignores a change of addresses unless
+     * something else changes as well.
      */
     private int priority(List<RaftMember> from, List<RaftMember> to) {
         int current = node.division(group).getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER).stream()

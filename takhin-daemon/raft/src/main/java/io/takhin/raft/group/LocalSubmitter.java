@@ -27,10 +27,10 @@ public final class LocalSubmitter {
 
     private static final long TIMEOUT_S = 30;
 
-    /** With {@link RaftSettings#PENDING_BYTES_MAX}, limits the entries that are not applied yet. */
+    /** Maximum number of entries that are not applied yet. {@link RaftSettings#PENDING_BYTES_MAX} limits their size. */
     private static final int PENDING_MAX = 4096;
 
-    /** The term, the index and the other fields of an entry besides its content. */
+    /** Maximum size of the term, the index and the other fields of an entry besides its content. */
     private static final int FRAME_BYTES_MAX = 128;
 
     private final Supplier<RaftServer> server;
@@ -67,7 +67,7 @@ public final class LocalSubmitter {
      */
     public CompletableFuture<Submitted> submit(ByteBuffer entry) {
         if (entry.remaining() > RaftSettings.ENTRY_BYTES_MAX - FRAME_BYTES_MAX) {
-            // It could never be replicated. Callers split such entries.
+            // An entry of this size could never be replicated. Callers split such entries into parts.
             return CompletableFuture.completedFuture(new Submitted.Refused(
                     Reason.NOT_READY, "an entry of " + entry.remaining() + " bytes is too large"));
         }

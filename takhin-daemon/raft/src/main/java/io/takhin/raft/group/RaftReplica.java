@@ -51,13 +51,13 @@ public interface RaftReplica {
 
     int nodeId();
 
-    /** Applies the entries. */
+    /** The state machine that applies this replica's entries. */
     RaftGroupStateMachine states();
 
     /** Tracks whether the replica's log has lost entries; empty until the log is open. */
     Optional<LogIntegrity> integrity();
 
-    /** Keeps this replica working. */
+    /** The maintenance operations of this replica, such as purging its log. */
     ReplicaMaintenance maintenance();
 
     /**

@@ -43,7 +43,7 @@ public final class RaftSettings {
     /** The properties of a node's server. */
     static RaftProperties of(RaftNodeOptions options) {
         var p = new RaftProperties();
-        // The default is under /tmp.
+        // Ratis's default storage directory is under /tmp.
         RaftServerConfigKeys.setStorageDir(p, List.of(options.logs().toFile()));
         RaftServerConfigKeys.setRemovedGroupsDir(p, options.removedLogs().toFile());
         elections(p, options);

@@ -94,8 +94,8 @@ final class RatisReplica implements RaftReplica {
     }
 
     /**
-     * The newest configuration. While a leader repairs the log, Ratis's own configuration passes through all earlier
-     * ones.
+     * The newest configuration, even if the log has lost its entry. While a leader repairs the log, Ratis's own
+     * configuration passes through all earlier configurations.
      */
     private RaftConfiguration configuration() {
         var division = division();
@@ -107,7 +107,10 @@ final class RatisReplica implements RaftReplica {
         return node.server();
     }
 
-    /** The division; the closed one if the replica was removed from this node meanwhile. */
+    /**
+     * This replica's division in the Ratis server; the closed division if the replica was removed from this node
+     * meanwhile.
+     */
     private RaftServer.Division division() {
         var known = node.findDivision(id).orElse(last);
         if (known == null) {
@@ -254,7 +257,10 @@ final class RatisReplica implements RaftReplica {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** A member whose role is changing is in both lists of the joint configuration, and counts as a voter. */
+    /**
+     * The learners, which Ratis calls listeners. A member whose role is changing is in both lists of the joint
+     * configuration, and counts as a voter.
+     */
     private List<RaftPeer> listeners() {
         var configuration = configuration();
         return configuration.getAllPeers(RaftPeerRole.LISTENER).stream()

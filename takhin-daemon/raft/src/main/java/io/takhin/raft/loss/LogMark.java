@@ -32,7 +32,7 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
     /** The {@code boot} value on a system that provides no boot id. */
     public static final long UNKNOWN_BOOT = 0;
 
-    /** Stands for a missing or damaged file. */
+    /** The mark that stands for a missing or damaged file. */
     public static final LogMark NONE = new LogMark(2, LogPosition.START, LogPosition.START, 0);
 
     static final long THIS_BOOT = readBoot();

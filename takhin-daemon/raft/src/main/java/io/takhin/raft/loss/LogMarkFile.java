@@ -13,7 +13,7 @@ public final class LogMarkFile {
     private final int logId;
     private volatile LogMark mark;
 
-    /** Not a channel, which an interrupt would close. Null unless the log is open. */
+    /** The mark's file; null unless the log is open. It is not a FileChannel, which an interrupt would close. */
     private @Nullable RandomAccessFile out;
 
     /** Reads the mark in the directory of a log. */

@@ -14,13 +14,16 @@ final class ChannelInput extends InputStream {
 
     private static final int SMALL_BYTES = 16 << 10;
 
-    /** Replaces the small buffer, which is on the heap, once a read has filled it. Few connections need that. */
+    /**
+     * The size of the direct buffer that replaces the small heap buffer once a read has filled that buffer. Few
+     * connections need it.
+     */
     private static final int LARGE_BYTES = 256 << 10;
 
     private final ReadableByteChannel channel;
     private ByteBuffer buffer = ByteBuffer.allocate(SMALL_BYTES);
 
-    /** Returns the bytes that were already {@code consumed} from the channel first. */
+    /** Creates a stream that first returns the bytes that were already {@code consumed} from the channel. */
     ChannelInput(ReadableByteChannel channel, byte... consumed) {
         this.channel = channel;
         buffer.put(consumed).flip();

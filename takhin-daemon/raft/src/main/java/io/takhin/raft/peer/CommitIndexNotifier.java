@@ -15,14 +15,18 @@ import org.apache.ratis.server.leader.LogAppender;
  */
 final class CommitIndexNotifier {
     /**
-     * The wait after an entry that followed a pause, such as a metadata change. No further entry is likely to follow.
+     * How long the commit index waits for a further entry after an entry that followed a pause, such as a metadata
+     * change. No further entry is likely to follow.
      */
     private static final long ALONE_MS = 1;
 
-    /** The wait between small entries. */
+    /** How long the commit index waits for a further entry in a stream of small entries. */
     private static final long STEADY_MS = 10;
 
-    /** The wait between large entries, which take longer on a busy machine. A heartbeat would add to its load. */
+    /**
+     * How long the commit index waits for a further entry in a stream of large entries. These take longer on a busy
+     * machine, and a heartbeat would add to its load.
+     */
     private static final long BULK_MS = 60;
 
     private static final int BULK_BYTES = 16 << 10;
@@ -95,7 +99,7 @@ final class CommitIndexNotifier {
             }
             sentIndex = request.getLeaderCommit();
         }
-        // A heartbeat may be for a read that waits on the follower.
+        // The commit index is not withheld after a heartbeat, because a read may be waiting on the follower.
         withheldBytes =
                 request.getEntriesCount() == 0 ? WITHHELD_BYTES_MAX : withheldBytes + request.getSerializedSize();
     }

@@ -22,7 +22,10 @@ final class Deferral {
     /** A stream of smaller entries goes to all followers at once, so that the fastest ones determine the latency. */
     static final int ENTRY_BYTES_MIN = 16 << 10;
 
-    /** Larger requests would gain nothing. The size of the next request is estimated from the last request. */
+    /**
+     * The maximum size up to which deferred entries accumulate; larger requests would gain nothing. The size of the
+     * next request is estimated from the last request.
+     */
     static final int REQUEST_BYTES_MAX = 1 << 20;
 
     /**

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class FrameMemory {
 
-    /** For a connection's frames that are incomplete or unanswered. */
+    /** The memory that each connection has of its own, for its frames that are incomplete or unanswered. */
     static final int ALLOWANCE_BYTES = 32 << 10;
 
     /** Memory of a small request besides its bytes: parsed objects, a future, a virtual thread. */

@@ -19,7 +19,7 @@ final class HeartbeatBatch {
     /** Maximum number of messages; a node with more sends several frames. */
     static final int COUNT_MAX = 64;
 
-    /** A heartbeat has a header and the commit index of each member. */
+    /** Maximum size of a batch. Each heartbeat has a header and the commit index of each member. */
     static final int BYTES_MAX = COUNT_MAX * (1 + PeerLimits.MEMBERS_MAX) * PeerLimits.MEMBER_BYTES;
 
     private HeartbeatBatch() {}

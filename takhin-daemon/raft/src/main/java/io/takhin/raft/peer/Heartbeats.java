@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the periodic heartbeats of all Raft groups that this node leads (Raft §5.2), in one message for each peer. When
- * one is due, those that would be due soon go with it, so after the first round all have the same rhythm. No thread of
- * a Raft group wakes up for them. Runs on the thread of the {@link PeerTimer}, and never blocks it. Thread-safe.
+ * one heartbeat is due, the heartbeats that would be due soon are sent with it, so after the first round all are due at
+ * the same time. No thread of a Raft group wakes up for them. Runs on the thread of the {@link PeerTimer}, and never
+ * blocks that thread. Thread-safe.
  */
 final class Heartbeats {
 
@@ -45,8 +46,8 @@ final class Heartbeats {
     /**
      * A heartbeat to send.
      *
-     * @param connection has room for it
-     * @param onReply is not called after a failure
+     * @param connection a connection that can take the heartbeat without blocking
+     * @param onReply receives the follower's reply; not called after a failure
      */
     record Heartbeat(
             PeerConnection connection, AppendEntriesRequestProto request, Consumer<AppendEntriesReplyProto> onReply) {}
@@ -114,7 +115,8 @@ final class Heartbeats {
         try {
             return sender.takeHeartbeat();
         } catch (IOException | RuntimeException e) {
-            // For instance because its Raft group has just been closed. The others are not affected.
+            // A sender can fail, for instance because its Raft group has just been closed. The other senders are not
+            // affected.
             LOG.atDebug().addKeyValue("appender", sender).setCause(e).log("A heartbeat was not sent");
             return Optional.empty();
         }

@@ -27,7 +27,7 @@ import org.apache.ratis.util.ProtoUtils;
  */
 final class IncomingAppends {
 
-    /** How long the replies of a batch wait for one that is slow. */
+    /** How long the replies to a batch of heartbeats are delayed for a slow reply. */
     private static final long SLOW_REPLY_MS = 100;
 
     private final PeerPort port;
@@ -35,7 +35,7 @@ final class IncomingAppends {
     /** The header of the first request for each Raft group of this node. */
     private final Map<RaftGroupIdProto, RaftRpcRequestProto> leaders = new HashMap<>();
 
-    /** The Raft groups with a heartbeat on another thread. Further ones fail meanwhile. */
+    /** The Raft groups whose heartbeat is being handled on another thread. Their further heartbeats fail meanwhile. */
     private final Set<RaftGroupIdProto> busy = ConcurrentHashMap.newKeySet();
 
     IncomingAppends(PeerPort port) {

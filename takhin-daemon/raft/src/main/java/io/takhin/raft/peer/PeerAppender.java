@@ -39,7 +39,10 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerAppender.class);
 
-    /** One request is on the link and one on the follower's disk; the others cover the latency of the link. */
+    /**
+     * Maximum number of requests in flight. One request is on the link and one is being written to the follower's disk;
+     * the others cover the latency of the link.
+     */
     private static final int WINDOW = 8;
 
     /** Interval between InstallSnapshot notifications while the follower copies a snapshot. */
@@ -51,7 +54,7 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
     /** The longest wait of the thread, after which it looks for requests that the follower has not answered. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Larger than any heartbeat, which has the commit index and the address of each member. */
+    /** An upper bound for the size of a heartbeat, which has the commit index and the address of each member. */
     private static final int HEARTBEAT_BYTES_MAX = 4 << 10;
 
     /** One in this many requests with a single entry also carries the commit indexes of all members. */
@@ -107,8 +110,8 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
     }
 
     /**
-     * Ratis also calls this after each commit, mostly unnecessarily. Its own signal would be lost if it came before the
-     * wait.
+     * Sends a new entry at once, or wakes up the appender's thread. Ratis also calls this after each commit, mostly
+     * unnecessarily. Ratis's own signal is not used, because it would be lost if it came before the thread waits.
      */
     @Override
     public void notifyLogAppender() {
@@ -213,8 +216,8 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
     }
 
     /**
-     * A follower whose snapshot ends right before the leader's log needs only entries. Ratis 3.3.0 would notify it
-     * about that snapshot forever (RATIS-2500).
+     * Whether to notify the follower that it must install a snapshot. A follower whose snapshot ends right before the
+     * leader's log needs only entries, but Ratis 3.3.0 would notify it about that snapshot forever (RATIS-2500).
      */
     @Override
     public boolean shouldInstallSnapshot(boolean notification) {
@@ -308,7 +311,10 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
         }
     }
 
-    /** Ratis waits half of this node's election timeout, which is too long for a follower with a shorter one. */
+    /**
+     * The time until the next heartbeat, in ms. Ratis would wait half of this node's election timeout, which is too
+     * long for a follower with a shorter timeout.
+     */
     @Override
     public long getHeartbeatWaitTimeMs() {
         long excessMs = getServer().properties().minRpcTimeoutMs() - RaftRpc.ELECTION_SHORTEST.toMillis();
@@ -389,7 +395,7 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
             var requested = failure.get().nextIndex();
             inFlight.clear();
             if (failure.get().lostEntries()) {
-                // The only way to lower the match index in Ratis.
+                // Resetting the snapshot index is the only way to lower the match index in Ratis.
                 getFollower().setSnapshotIndex(RaftLog.INVALID_LOG_INDEX);
             }
             getFollower()

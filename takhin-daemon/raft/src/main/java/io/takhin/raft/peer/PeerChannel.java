@@ -52,7 +52,7 @@ final class PeerChannel implements AutoCloseable {
     /** Length, kind and call id. */
     static final int HEADER_BYTES = Integer.BYTES + Byte.BYTES + Long.BYTES;
 
-    /** Fits a request with one of the entries that the proposer builds. */
+    /** The size of a native send buffer. It holds a request with one of the entries that the proposer builds. */
     static final int NATIVE_BYTES = (1 << 20) + (64 << 10);
 
     private static final int TLS_MS = 5_000;
@@ -60,7 +60,7 @@ final class PeerChannel implements AutoCloseable {
     private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int ROOM_BYTES = 1024;
 
-    /** Fits into every socket's buffer. */
+    /** A message up to this size fits into the send buffer of every socket. */
     private static final int SMALL_BYTES = 8 << 10;
 
     private final SocketChannel channel;
@@ -73,7 +73,10 @@ final class PeerChannel implements AutoCloseable {
     private volatile long waitingSinceNanos = PeerTimer.NOT_WAITING;
     private @Nullable PeerIdentity caller;
 
-    /** Created for the first large message, because most connections have none. Guarded by {@link #writing}. */
+    /**
+     * The encoder for large messages. It is created for the first large message, because most connections have none.
+     * Guarded by {@link #writing}.
+     */
     private @Nullable CodedOutputStream largeCoder;
 
     private PeerChannel(SocketChannel channel, PeerSocket socket, PeerTimer watch) throws IOException {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerConnection implements AutoCloseable {
 
-    /** A peer on the same network connects within a few ms, or not at all. */
+    /** The timeout for connecting. A peer on the same network connects within a few ms, or not at all. */
     static final int CONNECT_MS = 2_000;
 
     private final PeerChannel channel;
@@ -182,8 +182,9 @@ final class PeerConnection implements AutoCloseable {
 
     /**
      * Gives a request on this connection a timeout. If no request at all has been answered for that long, the
-     * connection is closed, so that it is replaced: a firewall can drop one connection without a word while others to
-     * the same peer work. If only this request is late, the connection stays open for the others that share it.
+     * connection is closed, so that it is replaced: a firewall can silently drop one connection while other connections
+     * to the same peer work. If only this request is late, the connection stays open for the other requests that share
+     * it.
      */
     <T> CompletableFuture<T> within(Duration timeout, CompletableFuture<T> reply) {
         return reply.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((_, failure) -> {

@@ -41,7 +41,10 @@ enum PeerFrameType {
     /** A failure to answer, see {@link PeerFailure}. */
     FAILURE(101, PeerFrameType.SMALL);
 
-    /** Enough for a header and two configurations of a Raft group, or the text of an error. */
+    /**
+     * The size limit of small frames: enough for a header and two configurations of a Raft group, or the text of an
+     * error.
+     */
     private static final int SMALL = 1536 + 2 * PeerLimits.MEMBERS_MAX * PeerLimits.MEMBER_BYTES;
 
     private final byte code;

@@ -17,10 +17,13 @@ import java.nio.ByteBuffer;
  */
 final class PeerHandshake {
 
-    /** An identity can name each Raft group twice, and its last entry. */
+    /**
+     * Maximum size of a handshake message. An identity can name each Raft group twice, and has the index of its last
+     * entry.
+     */
     private static final int BYTES_MAX = (16 << 10) + 56 * PeerLimits.RAFT_GROUPS_MAX;
 
-    /** The start of a response of the admin listener. */
+    /** The bytes "HTTP", with which a response of the admin listener starts. */
     private static final int HTTP = 0x48545450;
 
     private PeerHandshake() {}

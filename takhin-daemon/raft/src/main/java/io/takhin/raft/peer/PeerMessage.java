@@ -18,7 +18,7 @@ public record PeerMessage(Kind kind, UUID group, ByteBuffer content) {
     public enum Kind {
         /** A request for information about the node or its replica, in JSON. */
         QUERY(PeerFrameType.QUERY),
-        /** To propose an entry. */
+        /** An entry to propose. */
         PROPOSAL(PeerFrameType.PROPOSAL),
         /** A request between the protocol handlers of two nodes. */
         CALL(PeerFrameType.CALL);

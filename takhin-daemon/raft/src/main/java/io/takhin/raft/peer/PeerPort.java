@@ -30,9 +30,9 @@ public final class PeerPort implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * What the port does for its connections at present.
+     * The current configuration and connections of the port.
      *
-     * @param watch has the gate that decides who is served
+     * @param watch the timer, whose gate decides which peers are served
      * @param handler answers messages
      * @param sessions the connections
      */

@@ -59,7 +59,10 @@ final class PeerRequests {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerRequests.class);
 
-    /** Longer than it takes a node that can serve clients to win an election. */
+    /**
+     * After this time without a leader, a candidate that can't serve clients passes the pre-vote too. It is longer than
+     * a node that can serve clients takes to win an election.
+     */
     private static final long LEADERLESS_MS_MAX = 2000;
 
     private final RaftServer server;
@@ -185,7 +188,10 @@ final class PeerRequests {
         return member ? ahead >= 0 : ahead > 0;
     }
 
-    /** The last log entry. Later than any candidate's while the log is not open, because Ratis refuses then, too. */
+    /**
+     * The position of the last log entry. While the log is not open, the result is later than the last entry of any
+     * candidate, because Ratis refuses its vote then, too.
+     */
     private static TermIndex last(RaftServer.Division division) {
         try {
             var last = division.getRaftLog().getLastEntryTermIndex();

@@ -13,15 +13,18 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class PeerSessions {
 
-    /** Twice the limit per address, so that one address can't keep the others out. */
+    /**
+     * Maximum number of connections. It is twice the limit per address, so that one address can't keep other addresses
+     * out.
+     */
     @Limit(
             of = "Connections of peers",
             value = "a new connection replaces one without a completed handshake; without one, it is closed")
     static final int MAX = 2 * PeerSessions.ADDRESS_MAX;
 
     /**
-     * The leader of each Raft group has one connection, and each member three. Behind a proxy, all have the same
-     * address.
+     * Maximum number of connections from one address. The leader of each Raft group has one connection, and each member
+     * has three. Behind a proxy, all of them have the same address.
      */
     @Limit(of = "Connections of peers from one address", value = "as for all connections of peers")
     static final int ADDRESS_MAX = PeerLimits.RAFT_GROUPS_MAX + 3 * PeerLimits.MEMBERS_MAX;

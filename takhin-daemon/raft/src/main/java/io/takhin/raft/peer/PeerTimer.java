@@ -50,7 +50,10 @@ final class PeerTimer implements AutoCloseable {
         return memory;
     }
 
-    /** Lets a large message be sent with one system call. Each further call would wake the receiver again. */
+    /**
+     * The buffers that let a large message be sent with one system call. Each further call would wake the receiver
+     * again.
+     */
     NativeBuffers sendBuffers() {
         return sendBuffers;
     }

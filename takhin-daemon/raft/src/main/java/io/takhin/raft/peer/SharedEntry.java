@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedEntry {
 
-    /** Each election adds an entry without a command. Two histories are unlikely to agree in this many elections. */
+    /**
+     * Maximum number of entries that are searched for a command. Each election adds an entry without a command, and two
+     * histories are unlikely to agree in this many elections.
+     */
     private static final int SEARCHED_MAX = 64;
 
     /** The entries of a log. */
     interface Entries {
-        /** Null if the log has no entry at this index. */
+        /** The entry at this index; null if the log has none. */
         @Nullable
         LogEntryProto get(long index) throws IOException;
     }

@@ -14,7 +14,10 @@ final class SharedPeerConnection implements AutoCloseable {
     /** After a failed attempt to connect, further ones fail immediately for this long. */
     private static final long RECONNECT_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Far longer than the interval at which an unreachable member is tried again. */
+    /**
+     * A broken connection counts as abandoned after this time without an attempt to open it. That is far longer than
+     * the interval at which an unreachable member is retried.
+     */
     private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final RaftMember peer;

@@ -48,7 +48,7 @@ public final class Snapshotter {
     private volatile Pin pin = Pin.NONE;
     private volatile String problem = "";
 
-    /** Guarded by {@code this}. */
+    /** Whether writing snapshots has been stopped. Guarded by {@code this}. */
     private boolean ended;
 
     private record Pin(long index, long sinceNanos, long untilNanos) {
@@ -158,7 +158,7 @@ public final class Snapshotter {
         ended = true;
     }
 
-    /** Suspends snapshots for this reason. */
+    /** Records why no snapshot is being written, for {@code problem()}. This call itself prevents no snapshot. */
     public void hold(String reason) {
         problem = reason;
     }
