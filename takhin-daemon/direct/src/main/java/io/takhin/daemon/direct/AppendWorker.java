@@ -115,7 +115,7 @@ final class AppendWorker {
             switch (work) {
                 case AppendTask.Append append -> append(append);
                 case AppendTask.Trim trim -> {
-                    // The start offset can't pass the high watermark.
+                    // Acknowledge earlier appends first, because the start offset can't pass the high watermark.
                     acknowledge();
                     trim(trim);
                 }
@@ -212,7 +212,7 @@ final class AppendWorker {
         changed.clear();
     }
 
-    /** Flushes and publishes the changed logs. Returns the problem of each whose records may not be durable. */
+    /** Flushes and publishes the changed logs. Returns the problem of each log whose records may not be durable. */
     private Map<DirectPartition, String> flush(FlushPool pool) {
         var problems = new HashMap<DirectPartition, String>();
         changed.forEach(

@@ -87,7 +87,7 @@ public final class DirectBackend implements Backend {
         try {
             return openAndStart(settings, ports, progress);
         } catch (IOException | RuntimeException e) {
-            // A clean shutdown, so that the next start finds the same state and reports the same error.
+            // Close the store cleanly, so that the next start finds the same state and reports the same error.
             ports.store().close();
             try {
                 ports.commands().close();

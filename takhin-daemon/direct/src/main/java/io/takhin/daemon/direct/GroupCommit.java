@@ -131,7 +131,8 @@ final class GroupCommit {
         for (var change : changes) {
             index++;
             var before = ports.store().image();
-            // Before the image is published, because clients may write to every partition in it.
+            // The logs are created before the image is published, because clients may write to every partition in the
+            // image.
             change.events().stream()
                     .flatMap(event -> topicWithNewPartitions(event, change.after()).stream())
                     .forEach(topic -> {
@@ -182,8 +183,8 @@ final class GroupCommit {
         } catch (IOException e) {
             // The topic is deleted nevertheless; the next start moves its remaining files to the trash.
             if (OfflineCause.of(e) == OfflineCause.DISK_FULL) {
-                // Only log it: the health reports a full disk until it has space again, but would report a storage
-                // failure until the next start.
+                // The failure is only logged: the health report shows a full disk until it has space again, but would
+                // show a storage failure until the next start.
                 LOG.atWarn()
                         .addKeyValue("topic", topic.name())
                         .setCause(e)

@@ -91,7 +91,7 @@ final class LogReaders {
         try {
             threads.execute(task);
         } catch (RejectedExecutionException e) {
-            // The only possible reasons: stopping or a full queue.
+            // The executor rejects a task only while the node is stopping or its queue is full.
             task.answer()
                     .complete(
                             threads.isShutdown()

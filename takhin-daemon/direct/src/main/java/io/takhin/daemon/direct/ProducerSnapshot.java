@@ -118,7 +118,8 @@ public record ProducerSnapshot(Path file) {
                     replay(logs, log, log.startOffset(), (batch, offset) -> rebuild.add(id, batch, offset));
                 }
             } catch (IOException e) {
-                // An outdated state would refuse the next batches. Unknown producers continue with any sequence number.
+                // The partition gets no producers, because an outdated state would refuse the next batches. Unknown
+                // producers may continue with any sequence number.
                 producers.put(id, Producers.NONE);
                 LOG.atError()
                         .addKeyValue("partition", id)
