@@ -132,8 +132,8 @@ public final class RecordLocks {
     }
 
     /**
-     * Whether {@link #skipTo} and {@link #skipRemoved} may be called; if not, a write is pending. They may split a
-     * batch, and Kafka would leave timeouts in the parts of one whose release is being stored.
+     * Whether {@link #skipTo} and {@link #skipRemoved} may be called; if not, a write is pending. Both methods may
+     * split a batch. If the release of that batch is being stored, Kafka would leave lock timeouts in its parts.
      */
     public boolean canSkip() {
         return partition.cachedState().values().stream()
@@ -143,7 +143,7 @@ public final class RecordLocks {
     }
 
     /**
-     * Archives the records before an offset, which must be after the start offset. That includes locked ones: Kafka
+     * Archives the records before an offset, which must be after the start offset. That includes locked records: Kafka
      * ignores their acknowledgements, and would keep the start offset where it is until the locks expire.
      */
     public void skipTo(long offset) {
@@ -154,7 +154,7 @@ public final class RecordLocks {
     }
 
     /**
-     * Skips offsets whose records compaction has removed. Those that a member has locked stay with it.
+     * Skips offsets whose records compaction has removed. Offsets that a member has locked stay locked.
      *
      * @param from the result of {@link #nextFetchOffset}
      * @param to the offset of the next record
@@ -193,7 +193,7 @@ public final class RecordLocks {
         });
     }
 
-    /** Kafka's mark, until the end offset has moved beyond the loaded state. */
+    /** Kafka's mark of the first gap in the loaded state; empty once the end offset has moved beyond that state. */
     private Optional<SharePartition.GapWindow> gaps() {
         return Optional.ofNullable(partition.persisterReadResultGapWindow())
                 .filter(window -> window.endOffset() == endOffset());

@@ -67,7 +67,7 @@ import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
  */
 final class ChangedResources {
 
-    /** A resource of a request, and what the response says about it. */
+    /** A resource that a request names, and the error code that the response has for that resource. */
     record Item(String resource, Errors error) {
         static Item of(String resource, short error) {
             return new Item(resource, Errors.forCode(error));

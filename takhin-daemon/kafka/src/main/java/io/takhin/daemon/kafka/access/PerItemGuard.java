@@ -86,7 +86,7 @@ record PerItemGuard<Q extends AbstractRequest, R extends AbstractResponse, E, F>
      */
     private static <E> void replace(Collection<E> all, List<E> elements) {
         if (all instanceof ImplicitLinkedHashCollection<?> linked) {
-            // Sized for one more element, because the collection would otherwise grow at the last one.
+            // Sized for one more element, because the collection would otherwise grow when the last element is added.
             linked.clear(elements.size() + 1);
             for (var element : elements) {
                 var link = (ImplicitLinkedHashCollection.Element) element;

@@ -55,7 +55,7 @@ record ScramHandlers(Metadata backend) {
         private ApiError problem = ApiError.NONE;
     }
 
-    /** Adds one change to a part. */
+    /** Adds one change from the request to the changes of its user. */
     private interface Step {
         void into(Part part) throws InvalidKeyException, NoSuchAlgorithmException;
     }

@@ -19,8 +19,8 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
 /**
- * Decides for Kafka's group coordinator which topics a consumer may describe. The others don't match the regular
- * expression of its subscription (KIP-848).
+ * Decides for Kafka's group coordinator which topics a consumer may describe. Topics that the consumer may not describe
+ * don't match the regular expression of its subscription (KIP-848).
  */
 public record SubscriberAccess(AccessControl access) implements Authorizer {
 

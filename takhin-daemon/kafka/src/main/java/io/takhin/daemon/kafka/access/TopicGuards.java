@@ -121,7 +121,7 @@ final class TopicGuards {
                 || permits.topic(CREATE, topic);
     }
 
-    /** Before version 6, requests have a list of topic names instead. */
+    /** Checks both topic lists of DeleteTopics: the names before version 6, and the names or ids from version 6 on. */
     private static Guard<DeleteTopicsRequest> deleteTopics() {
         var byName = new PerItemGuard<>(
                 (DeleteTopicsRequest request) -> request.data().topicNames(),

@@ -181,7 +181,7 @@ public record MetadataHandler(Partitions backend, AutoCreation autoCreation) imp
                     .setPort(node.port())
                     .setRack(node.rack()));
         }
-        // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
+        // Sized for one more element, because Kafka's collection would otherwise grow when the last element is added.
         var list = new MetadataResponseTopicCollection(topics.size() + 1);
         for (var topic : topics) {
             // Answer duplicates in the request only once.

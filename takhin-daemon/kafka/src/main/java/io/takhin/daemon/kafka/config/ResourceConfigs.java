@@ -18,8 +18,8 @@ public interface ResourceConfigs {
     Outcome<List<DescribedConfig>> describe(String resource);
 
     /**
-     * Describes many resources for one request. Those with equal configs share one list, so that the memory and time
-     * for thousands of topics stay small. Used by one thread.
+     * Describes many resources for one request. Resources with equal configs share one list, so that the memory and
+     * time for thousands of topics stay small. Used by one thread.
      */
     default Function<String, Outcome<List<DescribedConfig>>> describeMany() {
         return this::describe;

@@ -3,8 +3,9 @@ package io.takhin.daemon.kafka.coordinator;
 import io.takhin.daemon.memory.MemoryBudget;
 
 /**
- * The size of the buffer that Kafka's coordinator runtime may keep between two batches. It keeps one of at least 512
- * KiB for each partition that a node leads, in no pool, and the three coordinators have 150 partitions by default.
+ * The size of the buffer that Kafka's coordinator runtime may keep between two batches. The runtime keeps a buffer of
+ * at least 512 KiB for each partition that a node leads. No memory pool counts these buffers, and the three
+ * coordinators have 150 partitions by default.
  */
 public final class BatchBufferSize {
 

@@ -47,7 +47,7 @@ public final class MissedDeletions<S extends CoordinatorShard<CoordinatorRecord>
      */
     public interface StoredTopics<S> {
 
-        /** The topics of a record that has a value. */
+        /** Returns the topics that a record refers to. The record is not a tombstone. */
         Map<Uuid, String> of(CoordinatorRecord record);
 
         /** The records that delete the state of these topics. */

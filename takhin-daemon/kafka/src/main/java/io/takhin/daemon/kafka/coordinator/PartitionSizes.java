@@ -134,7 +134,7 @@ final class PartitionSizes {
 
     private Change change(Record record) {
         var key = record.key();
-        // Keys of both coordinators begin with their type and the owner's name.
+        // A key begins with the record type, followed by the owner's name.
         int nameAt = key.position() + Short.BYTES + Short.BYTES;
         var owner = key.slice(nameAt, key.getShort(key.position() + Short.BYTES));
         return new Change(

@@ -65,7 +65,7 @@ public final class SkippedRecords {
         any = true;
     }
 
-    /** Notes a newer record of a key. */
+    /** Forgets the skipped record with this key, because a newer record has replaced it. */
     void replaced(TopicPartition partition, ByteBuffer key) {
         if (any) {
             synchronized (this) {
@@ -77,7 +77,7 @@ public final class SkippedRecords {
         }
     }
 
-    /** Notes records that were appended. */
+    /** Forgets the skipped records whose keys occur in these appended records. */
     void replaced(TopicPartition partition, MemoryRecords records) {
         if (any) {
             for (var batch : records.batches()) {
@@ -88,7 +88,7 @@ public final class SkippedRecords {
         }
     }
 
-    /** Keys of both coordinators begin with their type and the owner's name. */
+    /** Reads the owner's name from a key. A key begins with the record type, followed by that name. */
     private static String owner(ByteBuffer key) {
         int nameAt = Short.BYTES + Short.BYTES;
         return key.remaining() < nameAt

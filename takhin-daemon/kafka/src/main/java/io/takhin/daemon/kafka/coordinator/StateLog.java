@@ -131,7 +131,10 @@ final class StateLog {
                 .whenComplete((_, _) -> markBroken());
     }
 
-    /** Handles the result of an append, null if it failed. If the caller waits, a rejection affects only that batch. */
+    /**
+     * Handles the outcome of an append; {@code outcome} is null if the append threw. If the caller {@code waits}, a
+     * rejection affects only that batch. Any other failure marks the log as broken.
+     */
     private void settled(@Nullable Outcome<Appended> outcome, long expected, boolean waits) {
         if (outcome instanceof Outcome.Done<Appended>(var appended) && appended.baseOffset() == expected) {
             failures.succeeded(name.partition());

@@ -74,8 +74,8 @@ public final class StateLogs implements PartitionWriter {
     }
 
     /**
-     * Deletes the records that could not be read from the state of their owners, and loads the partitions again.
-     * Returns their number.
+     * Appends tombstones for the records that could not be read, and loads their partitions again. Returns the number
+     * of these records.
      */
     public int deleteSkipped() {
         int count = 0;
@@ -187,7 +187,7 @@ public final class StateLogs implements PartitionWriter {
 
     @Override
     public CompletableFuture<Void> deleteRecords(TopicPartition name, long beforeOffset) {
-        // Only the share coordinator prunes its topic, and takhin compacts that one too.
+        // Only Kafka's share coordinator would prune its topic, and takhin compacts that topic instead.
         return CompletableFuture.failedFuture(
                 Errors.POLICY_VIOLATION.exception("records of " + name + " can't be deleted: the topic is compacted"));
     }

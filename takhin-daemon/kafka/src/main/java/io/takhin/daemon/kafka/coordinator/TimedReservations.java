@@ -22,7 +22,7 @@ final class TimedReservations {
 
     private record Reservation(long bytes, long endNanos) {}
 
-    /** Reserves memory for a part of an owner's state, instead of what was reserved for it before. */
+    /** Reserves memory for a part of an owner's state. Replaces any earlier reservation for that part. */
     void reserve(String owner, String name, long size, Duration time) {
         var reservation = new Reservation(size, System.nanoTime() + time.toNanos());
         var before = reservations.put(new Part(owner, name), reservation);

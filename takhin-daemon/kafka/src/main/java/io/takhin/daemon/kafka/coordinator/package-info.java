@@ -1,4 +1,7 @@
-/** Shared parts of both coordinators: their state is stored as records of a compacted topic, through the backend. */
+/**
+ * Shared parts of the group, share and transaction coordinators: their state is stored as records of a compacted topic,
+ * through the backend.
+ */
 @NullMarked
 package io.takhin.daemon.kafka.coordinator;
 

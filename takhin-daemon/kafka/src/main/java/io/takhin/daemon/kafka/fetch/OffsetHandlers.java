@@ -136,7 +136,8 @@ public record OffsetHandlers(Partitions backend) {
      */
     public CompletableFuture<Reply> endOfEpoch(RequestContext context, OffsetsForLeaderEpochRequest request) {
         return Futures.each(request.data().topics(), this::topic).thenApply(all -> {
-            // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
+            // Sized for one more element, because Kafka's collection would otherwise grow when the last element is
+            // added.
             var results = new OffsetForLeaderTopicResultCollection(all.size() + 1);
             results.addAll(all);
             return Reply.of(

@@ -148,7 +148,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
         service.shutdown();
     }
 
-    /** Kafka's service has no method that runs an operation in one shard. */
+    /** Reads the private runtime of Kafka's service, which has no method that runs an operation in one shard. */
     @SuppressWarnings("unchecked") // the type of the field
     private CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime() {
         try {

@@ -54,7 +54,7 @@ public final class ConsumerGroupHandlers {
 
     private ConsumerGroupHandlers() {}
 
-    /** Creates all of them except FindCoordinator. */
+    /** Creates the handlers of all consumer group APIs except FindCoordinator. */
     public static List<ApiHandler<?>> of(Partitions backend, ConsumerGroupCoordination groups, MemoryBudget memory) {
         var coordinator = groups.coordinator();
         var buffers = BufferSupplier.NO_CACHING;

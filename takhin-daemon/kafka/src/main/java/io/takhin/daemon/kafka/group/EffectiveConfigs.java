@@ -34,7 +34,7 @@ public final class EffectiveConfigs extends GroupConfigManager {
 
     private volatile @Nullable ClusterControl applied;
 
-    /** The configs that Kafka's manager has. Guarded by {@code this}. */
+    /** The configs that were last passed to Kafka's config manager, by group id. Guarded by {@code this}. */
     private Map<String, SortedMap<String, String>> known = Map.of();
 
     private EffectiveConfigs(

@@ -134,7 +134,10 @@ public final class StreamsGroupHandlers {
         });
     }
 
-    /** Another member's heartbeat may have created a topic first, and one that timed out may still be created. */
+    /**
+     * Describes the topics that could not be created. A topic that exists or timed out is no failure: another member's
+     * heartbeat may have created it first, and a creation that timed out may still succeed.
+     */
     private static List<String> failures(CreateTopicsResponse response) {
         var expected = Set.of(Errors.NONE, Errors.TOPIC_ALREADY_EXISTS, Errors.REQUEST_TIMED_OUT);
         return response.data().topics().stream()

@@ -217,7 +217,7 @@ final class Connection {
         return parked;
     }
 
-    /** Whether its next request or its next response has waited for memory for a long time. */
+    /** Whether the connection's next request or next response has waited longer than {@code allowedNs} for memory. */
     boolean isStarved(long nowNs, long allowedNs) {
         var oldest = exchanges.peek();
         return (parked != null && parked.isStarved(nowNs, allowedNs))

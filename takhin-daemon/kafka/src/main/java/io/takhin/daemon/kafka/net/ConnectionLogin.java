@@ -29,7 +29,7 @@ final class ConnectionLogin {
         this.accepted = users.cluster();
     }
 
-    /** Whether the login is still valid. {@code principal} is that of the authenticated connection. */
+    /** Whether the login is still valid. {@code principal} is the user that the connection has authenticated as. */
     boolean isValid(KafkaPrincipal principal) {
         var name = principal.getName();
         if (accepted != null) {

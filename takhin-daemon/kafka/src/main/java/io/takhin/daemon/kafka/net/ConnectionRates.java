@@ -24,7 +24,7 @@ final class ConnectionRates {
     private static final int WINDOW_S = QuotaConfig.QUOTA_WINDOW_SIZE_SECONDS_DEFAULT;
     private static final int FORGET_S = 3600;
 
-    /** The name of the limit for addresses without their own. */
+    /** The key of the default limit, which applies to addresses without a limit of their own. */
     private static final String OTHERS = "";
 
     private final Metrics metrics;

@@ -52,11 +52,11 @@ final class Processor implements Runnable {
     private final RequestStarter starter;
     private final RequestPipeline pipeline;
     private final ConnectionSweep sweep;
-    /** Bounded by the limit of connections. */
+    /** The accepted connections that are not registered yet. Bounded by the limit of connections. */
     private final Queue<NewConnection> accepted = new ConcurrentLinkedQueue<>();
     /** The ids of connections that new ones have replaced. Bounded by the limit of connections. */
     private final Queue<String> replaced = new ConcurrentLinkedQueue<>();
-    /** Bounded by the number of requests in progress. */
+    /** The requests whose replies have become available. Bounded by the number of requests in progress. */
     private final Queue<Exchange> completed = new ConcurrentLinkedQueue<>();
 
     /** Set when users may have been deleted, so that their connections must be checked. */
@@ -67,7 +67,7 @@ final class Processor implements Runnable {
     private volatile boolean draining;
     private volatile boolean stopping;
 
-    /** Owned by the acceptor's thread. */
+    /** The number of accepted connections, which makes their ids unique. Owned by the acceptor's thread. */
     private long accepts;
 
     Processor(
@@ -280,7 +280,7 @@ final class Processor implements Runnable {
         }
     }
 
-    /** Thread-safe. */
+    /** Queues a request whose reply is available, and wakes up the processor's thread. Thread-safe. */
     private void completed(Exchange exchange) {
         completed.add(exchange);
         wakeUp();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A login with a token of the identity provider (KIP-768). The token is verified before Kafka's authenticator gets it,
- * which must not wait.
+ * because the authenticator must not block.
  */
 record ProviderLogin(String token, CompletableFuture<ProviderUser> user) {
 
@@ -62,7 +62,7 @@ record ProviderLogin(String token, CompletableFuture<ProviderUser> user) {
 
     /**
      * Completes when the token is known to be valid or invalid. It fails if that can't be decided now, which closes the
-     * connection: clients retry after that, but not after a failed authentication.
+     * connection: clients retry after a closed connection, but not after a failed authentication.
      */
     CompletableFuture<?> decided() {
         return user.handle((_, failure) -> failure == null || isRefusal(user.exceptionNow()))

@@ -14,7 +14,10 @@ import org.apache.kafka.common.requests.AbstractResponse;
  */
 final class ResponseSizes {
 
-    /** Only APIs that are answered immediately: a request that waits for others must not hold memory they need. */
+    /**
+     * The APIs whose response sizes are estimated. Lists only APIs that are answered immediately: a request that waits
+     * for other requests must not hold memory that they need.
+     */
     private static final Set<ApiKeys> ESTIMATED = EnumSet.of(
             ApiKeys.LIST_GROUPS,
             ApiKeys.DESCRIBE_GROUPS,

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The login of one connection. It sees each frame before Kafka's authenticator does, so that a password of SASL/PLAIN
  * (RFC 4616) or a token of the identity provider is checked on another thread, and logins after repeated failures wait.
- * Then it answers the authenticator, as its callback handler for these. Owned by the processor's thread.
+ * Then it answers the authenticator, as its callback handler for passwords and tokens. Owned by the processor's thread.
  */
 final class SaslLogin implements AuthenticateCallbackHandler {
 

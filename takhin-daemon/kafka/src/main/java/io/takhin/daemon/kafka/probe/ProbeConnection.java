@@ -116,7 +116,10 @@ final class ProbeConnection implements AutoCloseable {
         Utils.closeQuietly(socket, "connection of the client probe");
     }
 
-    /** Has no client certificate. The JDK asks for one after it has accepted the server's. */
+    /**
+     * A key manager without a client certificate. The JDK requests that certificate only after it has accepted the
+     * server's certificate.
+     */
     private final class NoCertificate extends X509ExtendedKeyManager {
 
         private final boolean closes;

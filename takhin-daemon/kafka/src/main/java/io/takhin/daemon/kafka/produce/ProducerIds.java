@@ -17,7 +17,10 @@ public final class ProducerIds {
     private static final int BLOCK_SIZE = 1000;
 
     private final Metadata backend;
-    /** Bounded by the number of requests in progress. Guarded by {@code this}, like all mutable fields. */
+    /**
+     * The requests that wait for a producer id. Bounded by the number of requests in progress. Guarded by {@code this},
+     * like all mutable fields.
+     */
     private final Queue<CompletableFuture<Outcome<Long>>> waiting = new ArrayDeque<>();
 
     private long next;

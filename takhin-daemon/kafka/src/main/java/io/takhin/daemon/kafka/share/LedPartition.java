@@ -143,7 +143,7 @@ final class LedPartition {
         countRecords();
     }
 
-    /** Thread-safe. */
+    /** Keeps the share partition loaded until {@code work} completes. Thread-safe. */
     private void useUntil(CompletableFuture<?> work) {
         hold();
         var _ = work.whenCompleteAsync(
@@ -170,7 +170,10 @@ final class LedPartition {
         }
     }
 
-    /** The lag and the position of the share group are reported from the stored start offset. */
+    /**
+     * Stores the start offset if it has advanced, because the lag and the position of the share group are reported from
+     * the stored value.
+     */
     private CompletableFuture<ApiError> storeStart() {
         var state = locks;
         return state != null && isCurrent() && state.startOffset() > stored.storedStart()

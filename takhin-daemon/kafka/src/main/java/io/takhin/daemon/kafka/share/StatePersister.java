@@ -52,7 +52,7 @@ import org.apache.kafka.server.share.persister.WriteShareGroupStateResult;
 /**
  * Reads and changes the stored state of share partitions. Each partition's request goes to the node that coordinates
  * it, over the connections between nodes. While that coordinator moves or loads, the request is repeated until a
- * deadline. Repeating is safe: a write has the new state of its records, and epochs fence those of former leaders.
+ * deadline. Repeating is safe: a write has the new state of its records, and epochs fence the writes of former leaders.
  * Failures are error codes in the results, except for summaries. Thread-safe.
  *
  * @param topic determines the coordinator of a share partition

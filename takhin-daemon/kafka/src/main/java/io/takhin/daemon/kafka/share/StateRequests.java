@@ -91,7 +91,9 @@ final class StateRequests {
                 .build();
     }
 
-    /** Merges adjacent ranges with the same state. The leader has one for each record of a partly acquired batch. */
+    /**
+     * Merges adjacent ranges with the same state. The leader has one range for each record of a partly acquired batch.
+     */
     private static List<StateBatch> merged(List<PersisterStateBatch> ranges) {
         var merged = new ArrayList<StateBatch>();
         for (var range : ranges) {

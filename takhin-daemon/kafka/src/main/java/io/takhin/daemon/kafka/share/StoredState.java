@@ -79,7 +79,7 @@ final class StoredState extends NoOpStatePersister {
         this.onWrite = onWrite;
     }
 
-    /** Whether it is open and this node still leads in its epoch. Once false, it stays false. */
+    /** Whether this object is open and this node still leads in the same leader epoch. Once false, it stays false. */
     boolean isCurrent() {
         if (!closed && Leadership.check(node.backend(), id, leaderEpoch) != Errors.NONE) {
             closed = true;
@@ -151,7 +151,7 @@ final class StoredState extends NoOpStatePersister {
     }
 
     /**
-     * Whether the state still belongs to what was loaded: its offsets were not altered or deleted since.
+     * Whether the stored offsets were neither altered nor deleted since the state was loaded.
      *
      * @param start the start offset in memory
      */
@@ -258,7 +258,10 @@ final class StoredState extends NoOpStatePersister {
         return result;
     }
 
-    /** After a write with an unknown outcome, the state is known only after another load. */
+    /**
+     * Handles the result of a write. Closes this object if the outcome is unknown, because only another load can
+     * determine the stored state.
+     */
     private WriteShareGroupStateResult written(long start, WriteShareGroupStateResult result) {
         var error = Errors.forCode(error(result).errorCode());
         if (error == Errors.NONE) {

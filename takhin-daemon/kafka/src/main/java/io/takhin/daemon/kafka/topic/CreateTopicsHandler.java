@@ -77,7 +77,8 @@ public record CreateTopicsHandler(Metadata backend, TopicConfigs configs, Partit
                         .map(error -> CompletableFuture.completedFuture(refused(topic.name(), error)))
                         .orElseGet(() -> create(topic, cluster, options)));
         return results.thenApply(all -> {
-            // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
+            // Sized for one more element, because Kafka's collection would otherwise grow when the last element is
+            // added.
             var collection = new CreatableTopicResultCollection(all.size() + 1);
             collection.addAll(all);
             duplicates.forEach(name -> collection.add(refused(

@@ -135,7 +135,8 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
                 .map(state -> delete(state, options, seen))
                 .toList();
         return Futures.all(results).thenApply(all -> {
-            // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
+            // Sized for one more element, because Kafka's collection would otherwise grow when the last element is
+            // added.
             var responses = new DeletableTopicResultCollection(all.size() + 1);
             responses.addAll(all);
             return Reply.of(new DeleteTopicsResponse(new DeleteTopicsResponseData().setResponses(responses)));
@@ -188,7 +189,8 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
         var options = ChangeTimeouts.options(false, request.data().timeoutMs());
         return Futures.each(request.data().topics(), topic -> topic(topic, options))
                 .thenApply(all -> {
-                    // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
+                    // Sized for one more element, because Kafka's collection would otherwise grow when the last element
+                    // is added.
                     var results = new DeleteRecordsTopicResultCollection(all.size() + 1);
                     results.addAll(all);
                     return Reply.of(new DeleteRecordsResponse(new DeleteRecordsResponseData().setTopics(results)));
@@ -198,7 +200,8 @@ public record TopicChangeHandlers(Backend backend, PartitionBudget budget) {
     private CompletableFuture<DeleteRecordsTopicResult> topic(DeleteRecordsTopic topic, ChangeOptions options) {
         return Futures.each(topic.partitions(), partition -> partition(topic.name(), partition, options))
                 .thenApply(all -> {
-                    // Sized for one more element, because Kafka's collection would otherwise grow at the last one.
+                    // Sized for one more element, because Kafka's collection would otherwise grow when the last element
+                    // is added.
                     var results = new DeleteRecordsPartitionResultCollection(all.size() + 1);
                     results.addAll(all);
                     return new DeleteRecordsTopicResult().setName(topic.name()).setPartitions(results);

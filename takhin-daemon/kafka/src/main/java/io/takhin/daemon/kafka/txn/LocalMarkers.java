@@ -113,7 +113,10 @@ public final class LocalMarkers implements TxnMarkers {
         });
     }
 
-    /** Why a marker is not written: NONE if it exists. Empty if it must be written. */
+    /**
+     * Returns the error code for a marker that is not written, or NONE if the marker already exists. Returns empty if
+     * the marker must be written.
+     */
     private static Optional<Errors> refusal(ActiveProducer known, TxnMarker marker) {
         if (marker.version() >= TransactionVersion.TV_2.featureLevel()
                 && known.epoch() >= marker.producer().epoch()) {

@@ -48,7 +48,10 @@ public final class TransactionSettler implements AutoCloseable {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("takhin-txn-settler").factory());
 
-    /** Bounded, like the queue of the thread, by the number of open transactions. */
+    /**
+     * The requests to settle a transaction that are in progress. Bounded, like the thread's queue, by the number of
+     * open transactions.
+     */
     private final Map<Key, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
 
     private volatile TxnMarkers markers = (_, _) -> CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -70,8 +73,8 @@ public final class TransactionSettler implements AutoCloseable {
     }
 
     /**
-     * Sets the marker writer of this node. Returns a wrapper that all other code must use: it settles a transaction
-     * that is in doubt before it writes a marker.
+     * Sets the marker writer of this node. Returns a wrapper that all other code must use: before it writes a marker,
+     * it settles any transaction of the producer that was open during a recovery.
      */
     public TxnMarkers start(TxnMarkers local) {
         markers = local;
@@ -80,8 +83,8 @@ public final class TransactionSettler implements AutoCloseable {
     }
 
     /**
-     * Runs a step for a producer, after settling its transaction in the partition if that is in doubt. Returns a
-     * retriable error if that fails.
+     * Runs a step for a producer, after settling its transaction in the partition if the transaction was open during a
+     * recovery. Returns a retriable error if settling fails.
      */
     public CompletableFuture<Errors> before(
             TopicPartition name, long producerId, Supplier<CompletableFuture<Errors>> step) {

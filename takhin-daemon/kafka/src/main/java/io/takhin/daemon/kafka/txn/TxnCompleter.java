@@ -112,7 +112,10 @@ final class TxnCompleter implements AutoCloseable {
         });
     }
 
-    /** The shard was unloaded. If it was loaded again in the same leader epoch, the transaction is still decided. */
+    /**
+     * Stops completing a transaction whose shard was unloaded. Starts again if the shard was reloaded in the same
+     * leader epoch, because the transaction is then still decided.
+     */
     private void abandon(Decision decision) {
         if (Boolean.TRUE.equals(inProgress.remove(decision))) {
             begin(decision);

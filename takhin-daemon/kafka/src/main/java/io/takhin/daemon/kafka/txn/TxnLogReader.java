@@ -53,7 +53,7 @@ record TxnLogReader(Partitions partitions, RecordBatches records) {
             }
             var bytes = ByteBuffer.allocate(read.records().sizeBytes());
             read.records().read(bytes, 0);
-            // Without any batch, compaction has removed the last records.
+            // If the read returns no batch, compaction has removed the last records.
             offset = end;
             for (var batch : MemoryRecords.readableRecords(bytes.flip()).batches()) {
                 for (var record : batch) {
