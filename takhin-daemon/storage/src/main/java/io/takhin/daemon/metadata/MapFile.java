@@ -97,7 +97,7 @@ final class MapFile {
         return capacity;
     }
 
-    /** Whether its file was deleted or shortened. Accessing the map could then fault. */
+    /** Whether the map's file was deleted or shortened. Accessing the mapped memory could then fault. */
     boolean isCut() {
         return path.toFile().length() < fileBytes;
     }

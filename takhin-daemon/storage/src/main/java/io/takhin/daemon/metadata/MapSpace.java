@@ -52,7 +52,7 @@ final class MapSpace extends NoOpPosixAPI {
         for (long at = from; at < end; at += page.capacity()) {
             page.clear().limit((int) Math.min(page.capacity(), end - at));
             while (page.hasRemaining() && channel.read(page, at + page.position()) > 0) {
-                // Until the buffer is full or the file ends.
+                // Reads until the buffer is full or the file ends.
             }
             page.flip();
             while (page.hasRemaining()) {

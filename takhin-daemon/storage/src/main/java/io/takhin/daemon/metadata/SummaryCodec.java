@@ -54,7 +54,7 @@ final class SummaryCodec {
         return out.putInt(checksum(key, out.array())).array();
     }
 
-    /** Empty if the value is not one that was written for this key. */
+    /** Decodes a value; empty if the value is damaged or was not written for this key. */
     static Optional<LogSummary> summary(byte[] key, byte[] value) {
         var in = ByteBuffer.wrap(value);
         if (in.getInt(CHECKSUM_AT) != checksum(key, value) || (in.getInt(0) & ~(HAS_GAPS | HAS_PRODUCERS)) != MAGIC) {

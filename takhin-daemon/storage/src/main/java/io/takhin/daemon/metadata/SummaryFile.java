@@ -34,7 +34,7 @@ final class SummaryFile {
 
     private static final int ENTRY_BYTES = SummaryCodec.KEY_BYTES + SummaryCodec.VALUE_BYTES;
 
-    /** More than the table of any heap needs. */
+    /** The maximum number of entries to read. No heap is large enough for a table with more partitions. */
     private static final long ENTRIES_MAX = 20_000_000;
 
     private final Path path;

@@ -83,7 +83,7 @@ public final class DiskLogStore implements ReplicaStore {
 
     private final Map<PartitionId, LogSlot> logs = new ConcurrentHashMap<>();
 
-    /** The topics of logs that were configured before they are added. */
+    /** The topic state of each partition that was configured before its log was added to the store. */
     private final Map<PartitionId, TopicState> configured = new ConcurrentHashMap<>();
 
     private final ScheduledExecutorService background;
@@ -524,7 +524,7 @@ public final class DiskLogStore implements ReplicaStore {
         try (sync;
                 var _ = parts.table()) {
             try {
-                // A task that takes longer fails when its log is closed.
+                // A background task that exceeds the timeout fails when its log is closed.
                 var _ = background.awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
                 parts.open().restAll();
                 requireNone(parts.open().commit(_ -> true));

@@ -71,8 +71,8 @@ final class LogMaintenance {
     }
 
     /**
-     * Commits logs, to limit how much a standalone node must read again after a crash, or a replica copy again. The
-     * snapshots of data groups commit the remaining logs.
+     * Commits logs, to limit how much a standalone node must read again after a crash, and how much a replica must copy
+     * again. The snapshots of data groups commit the remaining logs.
      */
     void checkpoint() {
         boolean all = store.keepsTails().getAsBoolean();

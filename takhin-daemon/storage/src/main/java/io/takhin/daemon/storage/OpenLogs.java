@@ -28,7 +28,10 @@ final class OpenLogs {
 
     static final Duration IDLE = Duration.ofMinutes(2);
 
-    /** When too many logs are open, one log in this many is closed. Logs that close together share their syncs. */
+    /**
+     * When too many logs are open, the surplus is closed, plus the maximum number divided by this value. Logs that
+     * close together share their syncs.
+     */
     private static final int CLOSED_SHARE = 8;
 
     private final Map<Log, Owner> open = new ConcurrentHashMap<>();
@@ -134,7 +137,7 @@ final class OpenLogs {
                         entry.getKey(), entry.getValue(), entry.getValue().usedNanos()));
     }
 
-    /** A log that can't be committed stays open, and its next flush meets the failure again. */
+    /** Commits and closes logs. A log that can't be committed stays open, and its next flush reports the failure. */
     private void rest(List<Use> uses, long usedUntilNanos) {
         commit(uses.stream().map(Use::log).toList()).values().stream()
                 .findAny()

@@ -35,7 +35,7 @@ final class CleaningRound {
 
     private static final double LOAD_FACTOR = 0.9;
 
-    /** A rewritten batch can be slightly larger than before. */
+    /** Extra buffer space for a rewritten batch, which can be slightly larger than the original. */
     private static final int MARGIN_BYTES = 1 << 10;
 
     private final Log log;

@@ -130,7 +130,8 @@ public final class Compactor {
             return Optional.empty();
         }
         long cleaned = view.manifest().cleanedOffset();
-        // Once the oversized batch is trimmed, its tombstones may be removed, and must first be applied.
+        // Once the oversized batch is trimmed, the tombstones after it may be removed. Compaction must apply them
+        // first, so it then resumes at the manifest's offset.
         if (problem != null && cleaned >= view.manifest().startOffset()) {
             cleaned = Math.max(cleaned, problem.nextOffset);
         }

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyHashes {
 
-    /** A slot has 128 bits of a key's hash, of which the last is set, and 64 of its record's hash. */
+    /**
+     * The size of a slot: 128 bits of a key's hash and 64 bits of its record's hash. The last bit of the key's hash is
+     * always set, which marks the slot as used.
+     */
     private static final int SLOT_LONGS = 3;
 
     private static final double LOAD_FACTOR = 0.9;

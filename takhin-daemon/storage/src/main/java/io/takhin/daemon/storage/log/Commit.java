@@ -104,7 +104,10 @@ public record Commit(LogFiles files, @Nullable Manifest stored, Manifest next) {
         }
     }
 
-    /** An index could be rebuilt, but that would read whole segments after each power loss. */
+    /**
+     * Syncs an index file that has grown. The index could be rebuilt instead, but that would read whole segments after
+     * each power loss.
+     */
     private static void syncIndex(Path file, Index before, Index after) throws IOException {
         if (after.stored() > before.stored() && Files.isRegularFile(file)) {
             DurableFiles.syncFile(file);

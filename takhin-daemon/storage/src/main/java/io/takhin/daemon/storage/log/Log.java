@@ -183,7 +183,7 @@ public final class Log {
      * Appends complete batches with ascending offsets from the end offset on. Does not sync. After a failure, the log
      * has some of the first batches.
      *
-     * @param visible whether the high watermark follows
+     * @param visible whether the high watermark advances to the new end offset
      */
     public void append(ByteBuffer batches, boolean visible) throws IOException {
         append(batches, Expirations.NONE, visible);

@@ -109,7 +109,7 @@ final class LogCommits {
         return commit;
     }
 
-    /** Takes one of the later steps. */
+    /** Runs a step of a commit after {@code begin}. An I/O error other than damage makes all later commits fail. */
     void run(Step step) throws IOException {
         requireUsable();
         try {

@@ -109,7 +109,10 @@ public record LogOpener(Time time, Executor background) {
                 true);
     }
 
-    /** The removal must be durable if a later start could take the old bytes for a tail. */
+    /**
+     * Removes the segments and trailing bytes that the manifest does not name. Callers must set {@code durably} if a
+     * later start could mistake the removed bytes for the log's tail.
+     */
     private static void discard(LogFiles files, List<SegmentName> unnamed, List<Segment> tooLong, boolean durably)
             throws IOException {
 

@@ -123,7 +123,7 @@ public final class SharedSyncs implements Closeable {
                 return true;
             }
         } catch (IOException e) {
-            // The syncs of the single files show which logs have failed.
+            // The caller then syncs each file, which shows which logs have failed.
         }
         return false;
     }

@@ -180,7 +180,10 @@ public final class Trash {
         }
     }
 
-    /** A repair on a full disk writes and removes the same batches in each attempt, so only the longest copy stays. */
+    /**
+     * Keeps only the longer of two copies of a file's truncated end if one is a prefix of the other. A repair on a full
+     * disk writes and removes the same batches in each attempt.
+     */
     private void dropRepeated(Path file, Path entry) throws IOException {
         var earlier = tails.put(file, entry);
         if (earlier == null || is(KEPT, earlier) != is(KEPT, entry)) {
@@ -280,7 +283,9 @@ public final class Trash {
                 .orElseThrow();
     }
 
-    /** The name of a partition's directory may have the maximum length already. */
+    /**
+     * Shortens a name for the trash, because the name of a partition's directory may already have the maximum length.
+     */
     private static String shortName(Path victim) {
         return "%.100s".formatted(victim.getFileName());
     }

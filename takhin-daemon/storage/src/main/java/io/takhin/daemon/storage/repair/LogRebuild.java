@@ -190,7 +190,8 @@ public final class LogRebuild {
     private boolean isIntact(Segment segment) throws IOException {
         return IntactBatches.unlessDamaged(() -> {
                     try (var scanner = new BatchScanner(files.file(segment.name()), segment.sizeBytes())) {
-                        // A salvage replaces a file with further bytes, so that the trash keeps these bytes.
+                        // A salvage also replaces a file that has extra bytes at its end, so that the trash keeps these
+                        // bytes.
                         return scanner.hasExactly(segment)
                                 && (!isSalvage || files.file(segment.name()).requireSize(0) == segment.sizeBytes());
                     }

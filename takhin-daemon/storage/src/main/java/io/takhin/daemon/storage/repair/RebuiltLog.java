@@ -29,7 +29,7 @@ import org.pcollections.TreePVector;
  */
 final class RebuiltLog implements Closeable {
 
-    /** Beyond every offset of a log. */
+    /** The base offset in the name of the file that marks an unfinished rebuild. No log reaches this offset. */
     private static final long UNFINISHED_OFFSET = 8_000_000_000_000_000_000L;
 
     private final LogFiles files;

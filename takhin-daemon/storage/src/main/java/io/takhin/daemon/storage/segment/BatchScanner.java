@@ -84,7 +84,7 @@ public final class BatchScanner implements Closeable {
         return batch.flip();
     }
 
-    /** As much of a batch as {@link Segment#plus} needs. */
+    /** Returns the part of a batch that {@link Segment#plus} needs: the header, or all of a control batch. */
     public ByteBuffer describe(long position, ByteBuffer header) throws IOException {
         if ((header.getShort(BatchFormat.ATTRIBUTES) & BatchFormat.CONTROL) == 0) {
             return header;

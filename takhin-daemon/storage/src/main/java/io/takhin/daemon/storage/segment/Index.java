@@ -33,7 +33,7 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
     /** With this many pending entries, all but {@link #PENDING_KEPT} are written. */
     private static final int PENDING_MAX = 48;
 
-    /** Readers near the end of the log need no file. */
+    /** The number of newest entries that stay in memory, so that readers near the end of the log need no file. */
     private static final int PENDING_KEPT = 16;
 
     private static final int PAGE_ENTRIES = 128;
