@@ -412,7 +412,7 @@ final class Daemon implements AutoCloseable {
             reports.close();
             handOver();
             kafka.close();
-            // After the listeners, so that its last restore point has everything that they acknowledged.
+            // Closes the backup after the listeners, so that the last restore point has all acknowledged records.
             backup.close();
             security.close();
             backend.close();

@@ -202,7 +202,7 @@ final class KafkaServer implements AutoCloseable {
         return both;
     }
 
-    /** Problems with the state of the coordinators on this node, for the health. */
+    /** Describes the records that the coordinators on this node could not read, for the health report. */
     Optional<String> unreadableState() {
         var both = coordinators;
         return both == null ? Optional.empty() : both.unreadable();

@@ -5,7 +5,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the progress of opening logs: in the health immediately, in the log every few seconds. Thread-safe. */
+/**
+ * Reports the progress of opening logs: in the health report immediately, and in the log every few seconds.
+ * Thread-safe.
+ */
 final class LogLoadProgress {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogLoadProgress.class);

@@ -27,7 +27,7 @@ final class NodeChecks implements ProbeServer.Checks {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeChecks.class);
 
-    /** Searching for deadlocks stops all threads for a moment. */
+    /** The minimum time between two searches for deadlocks, because a search stops all threads for a moment. */
     private static final long DEADLOCKS_NANOS = 10_000_000_000L;
 
     private static final Result LIVE = new Result(true, "the process is alive");

@@ -145,12 +145,12 @@ final class NodeSecurity implements AutoCloseable {
         return Optional.ofNullable(provider);
     }
 
-    /** Why the provider's tokens can't be verified, for the health. */
+    /** Why the provider's tokens can't be verified, for the health report. */
     Optional<String> providerProblem() {
         return provider == null ? Optional.empty() : provider.problem();
     }
 
-    /** The ACLs without an effect, for the health. */
+    /** Describes the ACLs that have no effect, for the health report. */
     Optional<String> aclProblem() {
         return new IneffectiveAcls(state, provider()).problem(suspectAcls);
     }
@@ -160,7 +160,6 @@ final class NodeSecurity implements AutoCloseable {
         return adminFiles.problem();
     }
 
-    /** Permissions. */
     AccessControl access() {
         return access;
     }
@@ -185,7 +184,7 @@ final class NodeSecurity implements AutoCloseable {
         return state;
     }
 
-    /** Begins to renew certificates and keys. {@code key} is the key of a new cluster, null for others. */
+    /** Begins to renew certificates and keys. {@code key} is the key of a new cluster, null for an existing cluster. */
     void start(int nodeId, @Nullable ClusterKey key) {
         var renewing = new CertificateRenewal(certificates, nodeId, key);
         renewal = renewing;
@@ -230,7 +229,7 @@ final class NodeSecurity implements AutoCloseable {
     synchronized void apply(MetadataImage image, Runnable changed) {
         var next = image.security();
         if (!current && next.authorization() != Authorization.ENFORCE && (joins || enforced.exists())) {
-            // An outdated image may be from before permissions were enforced.
+            // Ignores an image that may predate the enforcement of permissions.
             return;
         }
         boolean first = !access.known() && !image.clusterId().isEmpty();

@@ -162,7 +162,7 @@ final class RaftBootstrap implements AutoCloseable {
         key = new CertificateEnrollment(configuration, certificates, self).prepare(data, settings.waitsAt());
     }
 
-    /** The key of a new cluster; null for others. */
+    /** The cluster key if this node has one, as the initial voters of a new cluster do; otherwise null. */
     @Nullable
     ClusterKey clusterKey() {
         return key;

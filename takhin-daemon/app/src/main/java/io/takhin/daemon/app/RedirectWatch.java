@@ -20,7 +20,10 @@ final class RedirectWatch {
     /** The polling interval. The node is isolated once it has known no leader for some time, which no event reports. */
     private static final long INTERVAL_MS = 100;
 
-    /** The polling interval while the backend is at rest. Only a disk that hangs goes without an event then. */
+    /**
+     * The polling interval while the cluster has had no change and no problem for some time. An event then signals
+     * every reason to redirect clients, except for a disk that hangs.
+     */
     private static final long INTERVAL_AT_REST_MS = 2000;
 
     private final Backend backend;
@@ -30,7 +33,7 @@ final class RedirectWatch {
     private final Semaphore unsettled = new Semaphore(0);
     private Optional<String> current = Optional.empty();
 
-    /** Passes each new reason to {@code redirect}; none means that clients are served again. */
+    /** Passes each new reason to {@code redirect}; an empty reason means that clients are served again. */
     RedirectWatch(
             Backend backend,
             Supplier<Optional<String>> reason,

@@ -149,8 +149,8 @@ public record CertificateEnrollment(
             } catch (IOException e) {
                 problems.append("; ").append(address).append(": ").append(e.getMessage());
             } catch (TakhinException e) {
-                // A member that is starting closes the connection. If it has used up the token before, the next member
-                // refuses it.
+                // A member that is starting closes the connection. If it has already consumed the token, the next
+                // member refuses the token.
                 if (e.error().applied() != Applied.UNKNOWN) {
                     throw e;
                 }

@@ -34,7 +34,7 @@ public final class CertificateRenewal implements AutoCloseable {
     private volatile @Nullable Metadata backend;
     private boolean invalid;
 
-    /** {@code key} is the key of a new cluster, null for others. */
+    /** {@code key} is the key of a new cluster, null for an existing cluster. */
     public CertificateRenewal(NodeCertificates certificates, int nodeId, @Nullable ClusterKey key) {
         this.certificates = certificates;
         this.nodeId = nodeId;

@@ -64,7 +64,10 @@ public final class DataDirectory implements AutoCloseable {
         return take(path, true);
     }
 
-    /** The directory of the Raft log is not {@code versioned}, because it has the format of its data directory. */
+    /**
+     * Locks a directory, and checks its format if it is {@code versioned}. The directory of the Raft log is not,
+     * because it has the format of its data directory.
+     */
     private static DataDirectory take(Path path, boolean versioned) {
         try {
             if (versioned) {
@@ -146,7 +149,10 @@ public final class DataDirectory implements AutoCloseable {
         return unusable(path, "permission denied on " + cause.getFile(), cause);
     }
 
-    /** Libraries report a full disk in their own words, so the free space counts too, except for damaged logs. */
+    /**
+     * Whether a failure was caused by a full disk. Libraries report a full disk in different ways, so the free space is
+     * checked too, unless the failure is a damaged log or denied access.
+     */
     private static boolean isFull(Path path, IOException failure) {
         var cause = OfflineCause.of(failure);
         if (cause == OfflineCause.DAMAGED || failure instanceof AccessDeniedException) {

@@ -36,10 +36,11 @@ public final class DirectoryFormat {
     /**
      * Checks that a directory has no data in another format. Writes nothing, and needs no lock.
      *
-     * @throws TakhinException with REFUSED if it has
+     * @throws TakhinException with REFUSED if the directory has data in another format
      */
     static void require(Path directory) throws IOException {
-        // In this order, because another process may be writing the version and then the first data.
+        // Looks for data before reading the version, because another process may be writing the version and then the
+        // first data.
         boolean used = hasData(directory);
         int found = version(directory);
         if (found == 0 && used) {
@@ -101,7 +102,7 @@ public final class DirectoryFormat {
         return false;
     }
 
-    /** An operator may have prepared a directory, for instance as a mount point. */
+    /** Whether a directory counts as empty. An operator may have prepared it, for instance as a mount point. */
     private static boolean isEmpty(Path directory) throws IOException {
         try (var entries = Files.list(directory)) {
             return entries.allMatch(DataDirectory::isPermanent);

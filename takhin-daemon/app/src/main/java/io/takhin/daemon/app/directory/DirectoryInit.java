@@ -53,8 +53,8 @@ public final class DirectoryInit {
     }
 
     /**
-     * Makes a directory that of a cluster's only voter; one that already is stays unchanged. If the node has other
-     * initial voters or waits for this command, it only gets its {@link FoundingPermit}.
+     * Prepares a directory for a cluster's only voter. A directory that is already prepared stays unchanged. If the
+     * node has other initial voters or waits for this command, it only gets its {@link FoundingPermit}.
      *
      * @param config the node's configuration file
      * @param flags flags of {@code serve}, by name with their dashes

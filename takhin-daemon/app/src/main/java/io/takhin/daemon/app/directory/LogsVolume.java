@@ -22,7 +22,7 @@ public record LogsVolume(Path data, MountPoints mounts) {
 
     @FunctionalInterface
     interface MountPoints {
-        /** The root of the file system that has an existing directory. */
+        /** The mount point of the file system that contains a directory, which must exist. */
         Path of(Path directory) throws IOException;
     }
 

@@ -1,4 +1,4 @@
-/** The data directory: its lock, format, volumes and small files, and how it becomes that of a cluster's first node. */
+/** The data directory: its lock, format, volumes and small files, and its preparation for a cluster's first node. */
 @NullMarked
 package io.takhin.daemon.app.directory;
 

@@ -30,15 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles faults that can't be fixed while the process runs. After an I/O error, the health reports it and the node
- * continues with what still works. After a bug the process exits, so that its supervisor restarts it.
+ * Handles faults that can't be fixed while the process runs. After an I/O error, the health report shows it and the
+ * node continues with what still works. After a bug the process exits, so that its supervisor restarts it.
  */
 public final class NodeFaults implements FaultHandler {
 
     private static final int LOSSES_SHOWN = 20;
     private static final Logger LOG = LoggerFactory.getLogger(NodeFaults.class);
 
-    /** Usage of a system limit from which the health warns. */
+    /** The fraction of a system limit from which the health report warns. */
     private static final double WARN_SHARE = 0.8;
 
     private static final long LIMITS_NANOS = 10_000_000_000L;
@@ -164,19 +164,24 @@ public final class NodeFaults implements FaultHandler {
         end.complete(End.REMOVED);
     }
 
-    /** Omits the logs of deleted topics from the health. In a cluster, they stay open until the next snapshot. */
+    /**
+     * Omits the logs of deleted topics from the health report. In a cluster, they stay open until the next snapshot.
+     */
     public void watchTopics(Predicate<TopicId> exists) {
         topicExists = exists;
     }
 
-    /** Sets the sources of logs that can't be compacted, and of damaged logs that are not repaired, for the health. */
+    /**
+     * Sets the sources of logs that can't be compacted, and of damaged logs that are not repaired, for the health
+     * report.
+     */
     public void watchLogs(DiskLogStore logs) {
         compaction = logs::compactionProblems;
         damage = logs::damages;
         lostLogs = logs::lostDirectory;
     }
 
-    /** Sets the source of warnings about long-lived state on the heap, for the health. */
+    /** Sets the source of warnings about long-lived state on the heap, for the health report. */
     public void watchState(Supplier<List<String>> warnings) {
         state = warnings;
     }
@@ -187,7 +192,8 @@ public final class NodeFaults implements FaultHandler {
     }
 
     /**
-     * Sets the source of unreadable records of coordinators, for the health; {@code text} is empty if there are none.
+     * Sets the source of unreadable records of coordinators, for the health report; {@code text} is empty if there are
+     * none.
      *
      * @param delete deletes them and returns their number
      */
@@ -207,8 +213,8 @@ public final class NodeFaults implements FaultHandler {
     }
 
     /**
-     * Acknowledges skipped entries and repaired replicas, and deletes unreadable records of coordinators if requested;
-     * returns their number.
+     * Acknowledges skipped entries and repaired replicas, and deletes unreadable records of coordinators if requested.
+     * Returns the number of acknowledged problems plus the number of deleted records.
      */
     public int acknowledge(boolean deleteUnreadable) {
         int records = deleteUnreadable ? deletion.getAsInt() : 0;
@@ -226,7 +232,7 @@ public final class NodeFaults implements FaultHandler {
         }
     }
 
-    /** Problems with the disk and other resources, as reasons of the health. */
+    /** Problems with the disk and other resources, as reasons for the health report. */
     public List<Health.Reason> reasons() {
         var reasons = new ArrayList<Health.Reason>();
         var failure = storageFailure.get();

@@ -15,7 +15,7 @@ public final class RecentLog extends AppenderBase<ILoggingEvent> {
 
     private final Encoder<ILoggingEvent> encoder;
 
-    /** Guards itself and the count of its characters. */
+    /** The most recent log events. The monitor of this queue guards the queue and the count of its characters. */
     private final Deque<String> events = new ArrayDeque<>();
 
     private int chars;

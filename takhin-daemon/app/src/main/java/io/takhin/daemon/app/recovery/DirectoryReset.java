@@ -58,7 +58,7 @@ public final class DirectoryReset {
             SecurityFiles.PROVIDER_KEYS,
             "admin.sock");
 
-    /** The files that go last, in this order, so that an interrupted reset can be repeated. */
+    /** The files that are removed last, in this order, so that an interrupted reset can be repeated. */
     private static final List<String> LAST = List.of(NodeIdentity.FILE, NodeFiles.PEERS, RemovedMark.FILE);
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryReset.class);
@@ -233,7 +233,10 @@ public final class DirectoryReset {
                                         + " discard the records, delete the directory yourself");
     }
 
-    /** Called before the directory is locked, which creates a file in it. */
+    /**
+     * Refuses a directory that has files, but none of a node. Must be called before the directory is locked, because
+     * locking creates such a file.
+     */
     private static void requireNode(Path directory) throws IOException {
         try (var entries = Files.list(directory)) {
             var foreign = entries.filter(entry -> !DataDirectory.isPermanent(entry))
@@ -263,7 +266,7 @@ public final class DirectoryReset {
         try (var entries = Files.newDirectoryStream(directory, entry -> isOwn(name(entry)))) {
             entries.forEach(content::add);
         }
-        // The Raft logs go first: without them, a node does not start on the remains of an interrupted reset.
+        // The Raft logs are removed first: without them, a node does not start on the remains of an interrupted reset.
         content.sort(Comparator.comparing((Path entry) -> !entry.endsWith("raft"))
                 .thenComparingInt(entry -> LAST.indexOf(name(entry))));
         return content;

@@ -74,7 +74,7 @@ record KeptCopy(String topic, String id, int partition, Path directory) {
         return String.valueOf(path.getFileName());
     }
 
-    /** Whether its topic has this name or id. */
+    /** Whether the topic of this copy has the given name or id. */
     boolean isOf(String wanted) {
         return topic.equals(wanted) || id.equals(wanted);
     }

@@ -57,7 +57,7 @@ final class KeptPartition implements Closeable {
     /**
      * The next batch.
      *
-     * @throws TakhinException with CONFLICT if two copies have different batches there
+     * @throws TakhinException with CONFLICT if two copies have different batches at the next offset
      */
     Optional<ByteBuffer> next() throws IOException {
         var heads = new LinkedHashMap<KeptLog, ByteBuffer>();

@@ -52,9 +52,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Restores a restore point to an empty directory, which becomes that of the first node of a new cluster. The cluster
- * gets a new id, so that it can't be confused with the original. {@code node.json} is written last. A damaged backup
- * leaves the directory empty; after an interruption, the next attempt continues.
+ * Restores a restore point to an empty directory, which becomes the data directory of the first node of a new cluster.
+ * The cluster gets a new id, so that it can't be confused with the original. {@code node.json} is written last. A
+ * damaged backup leaves the directory empty; after an interruption, the next attempt continues.
  */
 public final class DirectoryRestore {
 

@@ -60,7 +60,7 @@ public record UnfinishedRestore(@Nullable String manifest, long timeMs, boolean 
     /**
      * Keeps a node from starting on the directory of an incomplete restore, which it would take for a new cluster's.
      *
-     * @throws TakhinException with REFUSED if the directory has one
+     * @throws TakhinException with REFUSED if the directory has an incomplete restore
      */
     public static void requireNone(Path directory) {
         if (isIn(directory)) {

@@ -6,7 +6,10 @@ import io.takhin.daemon.cluster.RaftOptions;
 /** The number of data groups with which a new cluster starts. Splits may add more later. */
 public final class DataGroups {
 
-    /** With fewer cores, the overhead of several groups exceeds the benefit of a second leader. */
+    /**
+     * The minimum number of cores for several data groups. With fewer cores, their overhead exceeds the benefit of a
+     * second leader.
+     */
     private static final int CORES_MANY = 4;
 
     /** The expected size of a cluster that starts with one voter. */
