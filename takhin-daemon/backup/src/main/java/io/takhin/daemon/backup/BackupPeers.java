@@ -42,7 +42,7 @@ record BackupPeers(Backend backend, Handler handler) {
                         .thenApply(json -> read(json, reply));
     }
 
-    /** The node that leads the metadata, and with it writes the manifests. */
+    /** The id of the metadata leader, which writes the manifests. */
     int metadataLeader() throws IOException {
         return backend.cluster().controllerId().orElseThrow(() -> new IOException("the metadata has no leader"));
     }

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 /** Reads the steps of a {@link ConsistentCut} from the leaders of the data groups. Thread-safe. */
 record ClusterOffsets(Backend backend, BackupPeers peers) implements ConsistentCut.Cluster {
 
-    /** The time for a reply beyond the time that the other node waits itself. */
+    /** The timeout for a reply: one second longer than the other node waits for the leaders of its partitions. */
     private static final Duration REPLY_TIMEOUT = LocalLogs.OFFSETS_TIMEOUT.plusSeconds(1);
 
     @Override

@@ -24,7 +24,8 @@ final class Repairs {
     private @Nullable String unreadable;
 
     /**
-     * Counts the requests for a restore point without the damage. {@code stored} counts how many of them are fulfilled.
+     * Counts the requests for a restore point that does not depend on the damaged objects. {@code stored} counts how
+     * many of these requests are fulfilled.
      */
     private long requested;
 

@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
  * objects that are missing or have another size. Damage that leaves the size alone is found by reading: each check
  * reads a random sample, and the objects that {@code takhin backup verify} has reported.
  *
- * <p>An object is read from the log again. If that gives the same bytes, it has the same key, which repairs earlier
- * restore points too. Otherwise its partition is copied anew for the next restore point.
+ * <p>A damaged object is uploaded from the log again. If the log returns the same bytes, the object gets the same key,
+ * which repairs earlier restore points too. Otherwise its partition is copied anew for the next restore point.
  */
 record StoreCheck(BackupSession.Cluster cluster, Repairs repairs, RandomGenerator random) {
 

@@ -44,7 +44,7 @@ final class Uploader implements AutoCloseable {
         return logs;
     }
 
-    /** Answers a request. It fails unless the records are in the very store that the writer uses. */
+    /** Uploads the requested records. Fails unless this node uses the same store as the writer. */
     CompletableFuture<Upload.Result> store(BackupRequest.Store request) {
         if (!accepted.tryAcquire()) {
             return CompletableFuture.failedFuture(new IOException("too many uploads are pending"));
