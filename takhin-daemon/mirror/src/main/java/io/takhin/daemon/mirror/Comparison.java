@@ -34,7 +34,7 @@ final class Comparison {
 
     private static final long HASHES = 1L << 62;
 
-    /** A record that only one side has. */
+    /** A record that only one cluster has, until a later record shows that compaction may have removed it. */
     private record Waiting(long offset, boolean here, long producerId) {}
 
     private final RecordCursor here;
@@ -47,7 +47,10 @@ final class Comparison {
     /** The keys in {@link #waiting} that belong to the open transaction of each producer. */
     private final Map<Long, Set<UUID>> undecided = new HashMap<>();
 
-    /** The range of hashes of this pass. Its size is a power of two, and its start a multiple of that. */
+    /**
+     * The first hash of the range that this pass compares. The size of the range is a power of two, and its start is a
+     * multiple of its size.
+     */
     private long firstHash;
 
     private long hashCount = HASHES;

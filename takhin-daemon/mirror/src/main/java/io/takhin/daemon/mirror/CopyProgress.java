@@ -27,7 +27,7 @@ final class CopyProgress implements CoveredOffsets.Copies {
 
     private final MirrorPorts ports;
 
-    /** Earlier last stable offsets of the copies, which save the requests for idle partitions. */
+    /** The last stable offsets of the copies as last read. The cache saves requests for idle partitions. */
     private final Map<PartitionId, Long> reached = new HashMap<>();
 
     CopyProgress(MirrorPorts ports) {
@@ -35,8 +35,9 @@ final class CopyProgress implements CoveredOffsets.Copies {
     }
 
     /**
-     * The ends of the topics that the mirror copies, has yet to create, or has promoted, since a forced promotion can
-     * leave results at the source. An end is {@link #NEVER} if the partition's records will not be copied.
+     * The end offsets at the source of the topics that the mirror copies, has yet to create, or has promoted. Promoted
+     * topics count because a forced promotion can leave an application's output at the source. An end is {@link #NEVER}
+     * if the partition's records will not be copied.
      */
     Map<TopicPartition, Long> sourceEnds(Mirror mirror, SourceCluster source) throws IOException {
         var image = ports.backend().metadata();
@@ -68,7 +69,7 @@ final class CopyProgress implements CoveredOffsets.Copies {
 
     /**
      * The names of this mirror, and of the mirrors of the same source that have promoted a matching topic. A mirror
-     * that copies a topic again after a rehearsal serves the applications of the mirror that promoted it.
+     * that copies a topic again after a trial promotion serves the applications of the mirror that promoted it.
      */
     private static List<String> relatedMirrors(Mirror mirror, List<Mirror> all) {
         var matches = Pattern.compile(mirror.settings().topics()).asMatchPredicate();
@@ -81,7 +82,7 @@ final class CopyProgress implements CoveredOffsets.Copies {
     }
 
     /**
-     * The log end offsets at the source, or its high watermarks if that request fails. Results that were written with
+     * The log end offsets at the source, or its high watermarks if that request fails. Records that were written with
      * acks=1 can be beyond the high watermark.
      */
     private static Map<TopicPartition, Long> logEnds(SourceCluster source, List<SourceLayout.Topic> topics)

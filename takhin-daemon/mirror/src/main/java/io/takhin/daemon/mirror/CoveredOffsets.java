@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The newest committed offsets of the source for which everything that was written before them has been copied. An
- * application writes its results before it commits, to topics that the source does not name. So it could skip inputs
+ * application writes its output before it commits, to topics that the source does not name. So it could skip inputs
  * after a forced promotion if it got any later offset.
  *
  * <p>A {@link Checkpoint} is covered once the last stable offsets of the copies have reached its ends. That includes
  * the markers of transactions, which can be written after their offsets have become visible. The oldest checkpoint that
  * is not covered is kept, so that offsets advance although the copy always lags.
  *
- * <p>An offset that has decreased was reset to an unknown position, and the results since then may not be copied. It
+ * <p>An offset that has decreased was reset to an unknown position, and the output since then may not be copied. It
  * counts as 0 until a later checkpoint is covered. Not thread-safe.
  */
 final class CoveredOffsets {

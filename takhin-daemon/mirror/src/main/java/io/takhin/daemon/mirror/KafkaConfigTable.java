@@ -15,21 +15,21 @@ final class KafkaConfigTable {
     /** How a config is treated. */
     enum Rule {
         /**
-         * A topic config that decides which records stay or are accepted. It follows even if it is a default of the
-         * source.
+         * A topic config that decides which records stay or are accepted. It is copied even if the topic only inherits
+         * it from the source's defaults.
          */
         ALWAYS,
-        /** A topic config that follows if it is set on the topic, or is reported if this cluster refuses it. */
+        /** A topic config that is copied if it is set on the topic. It is reported if this cluster refuses it. */
         IF_SET,
         /** A broker config that acts through the topic config of which it is the default. */
         TOPIC_DEFAULT,
-        /** Reported if it is lower here. */
+        /** The config is reported if its value is lower in this cluster than at the source. */
         AT_LEAST,
-        /** Reported if it is higher here. */
+        /** The config is reported if its value is higher in this cluster than at the source. */
         AT_MOST,
-        /** Reported if it differs here. */
+        /** The config is reported if its value differs between this cluster and the source. */
         EQUAL,
-        /** Reported if it is enabled only at the source. */
+        /** The config is reported if it is enabled only at the source. */
         ENABLED,
         /**
          * The config has no counterpart in this cluster, and is reported if the source does not have Kafka's default.
@@ -42,7 +42,7 @@ final class KafkaConfigTable {
     /**
      * Configs with the same treatment.
      *
-     * @param advice the setting here, or for {@link Rule#IF_CHANGED} what holds here
+     * @param advice the name of this cluster's setting, or for {@link Rule#IF_CHANGED} how this cluster behaves
      */
     record Row(Rule rule, Pattern names, String advice) {}
 

@@ -252,7 +252,7 @@ final class MetadataSync {
         }
     }
 
-    /** Follows the named topics, or all if there are no names. */
+    /** Updates the copies of the named topics from the source, or of all topics if there are no names. */
     private void topics(
             Mirror mirror,
             SourceLayout layout,

@@ -30,7 +30,7 @@ record MirrorNodes(Backend backend, Function<MirrorRequest, CompletableFuture<Re
                                 .thenApply(reply -> ByteBuffer.wrap(RecordJson.toBytes(reply))));
     }
 
-    /** Lets the metadata leader call {@link MetadataSync#now}. */
+    /** Requests that the metadata leader run {@link MetadataSync#now}, and waits for the result. */
     MetadataSync.Result sync(String name, List<String> only, Duration timeout) throws IOException {
         int leader = backend.cluster().controllerId().orElseThrow(() -> new IOException("the metadata has no leader"));
         var request = new MirrorRequest.Sync(name, only, UUID.randomUUID().toString());

@@ -41,7 +41,7 @@ final class MirrorWorker implements Fetcher.Worker {
     private static final long LAYOUT_MS = 5000;
     private static final int STOPS_MAX = 1000;
 
-    /** A stop that is not stored yet, with the end of the copy that it was decided for. */
+    /** A decision to stop a partition that is not stored yet, and the end offset of the copy that it applies to. */
     private record Found(MirrorStop stop, long end) {}
 
     private final Mirror started;

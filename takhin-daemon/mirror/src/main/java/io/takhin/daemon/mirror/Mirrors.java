@@ -211,7 +211,7 @@ public final class Mirrors implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Names no topic, because every user can see the health. */
+    /** Describes the problem of one mirror. Names no topic, because every user can see the health report. */
     private Optional<String> problem(Mirror mirror, MetadataImage image) {
         long stopped = mirror.stops().stream()
                 .filter(stop -> image.topic(stop.topic()).isPresent())

@@ -16,7 +16,7 @@ final class Notes {
     private final int linesMax;
     private int omitted;
 
-    /** Keeps as many lines as somebody would read. */
+    /** Creates a collector with the default maximum number of lines. */
     Notes() {
         this(LINES_MAX);
     }

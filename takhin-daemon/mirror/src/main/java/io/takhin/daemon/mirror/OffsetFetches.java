@@ -33,7 +33,7 @@ final class OffsetFetches {
     /** The answer for a partition; the offset is negative if there is none. */
     record Offset(String topic, int partition, long offset, String metadata, short errorCode) {
 
-        /** Whether an open transaction may replace it. */
+        /** Whether an open transaction may replace this offset. */
         boolean isUnstable() {
             return errorCode == Errors.UNSTABLE_OFFSET_COMMIT.code();
         }

@@ -167,7 +167,7 @@ final class Promotion {
         return ends;
     }
 
-    /** The notes of the last update name the consumer groups whose offsets did not follow. */
+    /** Warns with the notes of the last update, which name the consumer groups whose offsets were not copied. */
     private void warnOfLastUpdate() {
         nodes
                 .callAll(new MirrorRequest.Status(mirror.name()), MirrorRequest.NodeReport.class, timeout.dividedBy(6))
@@ -251,7 +251,10 @@ final class Promotion {
         return ends;
     }
 
-    /** Kafka acknowledges records with acks=1 while it has too few in-sync replicas to show them to consumers. */
+    /**
+     * Refuses the promotion if the source has records above its high watermark. Kafka acknowledges records with acks=1
+     * even while it has too few in-sync replicas to show them to consumers.
+     */
     private void refuseUnreplicated(
             SourceCluster source, List<SourceLayout.Topic> originals, Map<TopicPartition, Long> ends) {
         try {
@@ -362,7 +365,10 @@ final class Promotion {
         }
     }
 
-    /** Reports where the source is ahead of promoted topics. Records that were written here since can hide that. */
+    /**
+     * Reports the partitions of already promoted topics in which the source is ahead of this cluster. Records that were
+     * written to this cluster after the promotion can hide the difference.
+     */
     private void compareEarlier(SourceCluster source, List<TopicState> topics) {
         try {
             var layout = source.layout(topics.stream().map(TopicState::name).toList());

@@ -22,7 +22,7 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 /** Finds what the brokers of a source allow their clients, and this cluster does not. */
 final class SourceBrokers {
 
-    /** The brokers of a cluster rarely differ. */
+    /** The maximum number of brokers whose configs are compared. The brokers of a cluster rarely differ. */
     private static final int BROKERS_ASKED = 10;
 
     private static final Set<String> UNLIMITED =
@@ -73,7 +73,10 @@ final class SourceBrokers {
         }
     }
 
-    /** KIP-896 has removed old versions of many requests at once. */
+    /**
+     * Returns a warning if the source accepts the old request versions that KIP-896 has removed. They were all removed
+     * at once, so checking Fetch is enough.
+     */
     static Optional<String> oldClients(ApiVersionsResponseData versions) {
         return Optional.ofNullable(versions.apiKeys().find(ApiKeys.FETCH.id))
                 .filter(fetch -> fetch.minVersion() < ApiKeys.FETCH.oldestVersion())

@@ -75,7 +75,10 @@ final class SourceConnection implements AutoCloseable {
         supported.apiKeys().forEach(api -> versions.put(api.apiKey(), api.maxVersion()));
     }
 
-    /** A broker that refuses a client just closes the connection: with TLS 1.3, only after the handshake. */
+    /**
+     * Runs the TLS handshake, if any, and requests the API versions. A broker that refuses a client certificate just
+     * closes the connection, and with TLS 1.3 only after the handshake.
+     */
     private ApiVersionsResponseData greet(MirrorSource.@Nullable Tls tls, long deadlineNanos) throws IOException {
         try {
             if (tls != null) {

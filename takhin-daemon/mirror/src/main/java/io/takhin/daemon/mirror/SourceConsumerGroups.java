@@ -116,7 +116,7 @@ final class SourceConsumerGroups {
         return ports.offsets(group).keySet().stream().map(ConsumerGroupAdmin.NamedPartition::topic);
     }
 
-    /** The name of a consumer group may contain line breaks. */
+    /** Compiles an expression whose dot also matches line breaks, which the name of a consumer group may contain. */
     private static Pattern pattern(String expression) {
         return Pattern.compile(expression, Pattern.DOTALL);
     }

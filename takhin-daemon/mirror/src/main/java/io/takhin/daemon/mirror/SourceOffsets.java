@@ -39,7 +39,10 @@ final class SourceOffsets {
 
     private static final int LANES_MAX = 8;
 
-    /** A copy that keeps up lacks only the records in flight, so it is checked a few more times. */
+    /**
+     * How often a lagging copy is checked again. A copy that keeps up lacks only the records in flight, which arrive
+     * soon.
+     */
     private static final int RECHECKS = 10;
 
     private static final long RECHECK_MS = 100;
@@ -88,7 +91,7 @@ final class SourceOffsets {
      * @param promoting the topics that are about to be promoted, if any. A consumer group that does not read them may
      *     write them, so its offsets are copied too. It has a result only if they differ afterwards, and that never
      *     prevents the promotion
-     * @param yields whether to leave out the remaining groups
+     * @param yields whether to end early and skip the remaining consumer groups
      */
     List<ConsumerGroupResult> copy(
             Mirror mirror,

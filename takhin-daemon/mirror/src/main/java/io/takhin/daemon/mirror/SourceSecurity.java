@@ -210,7 +210,7 @@ final class SourceSecurity {
             notes.add("ACLs are not enforced here; see takhin security status");
         }
         if (!missing.isEmpty()) {
-            // All or none: without a denial, the others could allow too much.
+            // Adds all ACLs or none: if a DENY entry were missing, the other entries could allow too much.
             change(new SecurityChange.AlterAcls(List.copyOf(missing), List.of()), "the ACLs");
         }
     }

@@ -115,7 +115,7 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
      * Fails if the settings add a topic that a consumer group reads at the source while it has members here. These
      * members would begin at the end of the copy and commit that offset, before the mirror can give them their offsets.
      *
-     * @param earlierTopics the expression until now, empty for a new mirror
+     * @param earlierTopics the mirror's previous expression for topics, empty for a new mirror
      */
     void requireStoppedReaders(String earlierTopics) throws IOException {
         var presence = ports.presence();

@@ -133,7 +133,8 @@ final class Verifications {
         Comparison comparison() throws IOException {
             original = source.layout(List.of(topic.name())).sourceOf(topic);
             if (comparison == null) {
-                // The end here is read first, so that the source has reached it unless it has lost records.
+                // The copy's end offset is read first, so the source has reached that offset unless it has lost
+                // records.
                 localEnd = ports.end(id);
                 to = Math.min(localEnd, sourceEnd());
                 long start = ports.start(id);
