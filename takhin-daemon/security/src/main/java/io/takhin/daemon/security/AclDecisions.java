@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Kafka's authorizer decides for one principal, and answers the same for a denial as for a missing entry. A caller
  * with groups has several principals: one of them must be allowed, and none denied. A second authorizer finds the
- * denials: it has only those, and allows everything else.
+ * denials: it has only the DENY entries, and allows everything else.
  */
 final class AclDecisions {
 
@@ -79,7 +79,7 @@ final class AclDecisions {
                         Acl.ANY));
         var denials = authorizer();
         load(denials, Stream.concat(everything, acls.stream().filter(acl -> acl.permission() == Acl.Permission.DENY)));
-        // First, so that no new permission is in effect without the new denials.
+        // Sets the denials first, so that no new permission is in effect without the new denials.
         groupRules = new GroupRules(groups, denials);
         load(all, acls.stream());
     }

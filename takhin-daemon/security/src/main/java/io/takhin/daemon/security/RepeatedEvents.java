@@ -27,7 +27,7 @@ final class RepeatedEvents {
     private final ObjLongConsumer<Event> log;
     /** The events of the last period, with the number of repetitions. */
     private final Map<Event, Long> repetitions = new HashMap<>();
-    /** The number of these events by client and operation. */
+    /** The number of distinct events in the last period, by client and operation. */
     private final Map<Event, Integer> resources = new HashMap<>();
 
     /**

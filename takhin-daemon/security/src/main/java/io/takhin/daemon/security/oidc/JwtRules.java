@@ -50,7 +50,7 @@ record JwtRules(OidcConfig config) {
     /** How far the provider's clock may be ahead. Expiry has no such allowance, because it ends the session. */
     private static final int SKEW_S = 60;
 
-    /** Kafka computes the end of a session in ns, which would overflow. */
+    /** The maximum length of a session. Kafka computes its end in ns, which would overflow for a much later expiry. */
     private static final long SESSION_MAX_S = 3650L * 24 * 60 * 60;
 
     /**
@@ -154,7 +154,10 @@ record JwtRules(OidcConfig config) {
         }
     }
 
-    /** Names from the fallback claim have a prefix, or a user could choose the name of an application. */
+    /**
+     * Returns the user name. A name from the fallback claim gets a prefix, because a user could otherwise choose the
+     * name of an application.
+     */
     private String name(JwtClaims claims) {
         var fallback = config.fallbackUserClaim();
         if (!fallback.isEmpty() && claim(claims, config.userClaim()) == null) {

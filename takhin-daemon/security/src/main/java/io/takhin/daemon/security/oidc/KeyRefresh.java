@@ -27,8 +27,8 @@ final class KeyRefresh implements AutoCloseable {
      * When the keys are loaded.
      *
      * @param interval the time after a successful load
-     * @param retry the time after a failed one
-     * @param pause the minimum time after any
+     * @param retry the time after a failed load
+     * @param pause the minimum time after any load
      * @param tolerance how long loads may fail before that is a problem of the node, if it knows keys
      */
     record Timing(Duration interval, Duration retry, Duration pause, Duration tolerance) {}
@@ -70,7 +70,10 @@ final class KeyRefresh implements AutoCloseable {
         return keys;
     }
 
-    /** Completes with the success of a load that starts after this call, as soon as the pause allows. */
+    /**
+     * Requests a load that starts after this call, as soon as the pause allows. Completes with whether the load has
+     * succeeded.
+     */
     synchronized CompletableFuture<Boolean> refresh() {
         if (next == null) {
             next = new CompletableFuture<>();
@@ -99,7 +102,7 @@ final class KeyRefresh implements AutoCloseable {
                 var _ = requests.tryAcquire(rest.toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
-            // The node stops.
+            // The node is stopping.
         }
     }
 

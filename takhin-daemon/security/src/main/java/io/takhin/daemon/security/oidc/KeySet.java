@@ -35,7 +35,7 @@ final class KeySet {
     /**
      * Parses a JSON Web Key Set. Ignores shared secrets, keys for encryption, and keys of unknown types.
      *
-     * @throws IllegalArgumentException if the text is none
+     * @throws IllegalArgumentException if the text is not a JSON Web Key Set
      */
     static KeySet parse(String json) {
         KeySet parsed;
@@ -80,7 +80,7 @@ final class KeySet {
         return key.calculateBase64urlEncodedThumbprint(HashUtil.SHA_256);
     }
 
-    /** Whether it has the key with this thumbprint. */
+    /** Whether this set has the key with this thumbprint. */
     boolean contains(String thumbprint) {
         return byThumbprint.containsKey(thumbprint);
     }

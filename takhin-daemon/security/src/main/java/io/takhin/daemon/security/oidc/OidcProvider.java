@@ -84,7 +84,7 @@ public final class OidcProvider implements IdentityProvider, AutoCloseable {
         /**
          * Checks the file with the keys.
          *
-         * @throws IllegalArgumentException if it has none
+         * @throws IllegalArgumentException if the file has no keys
          */
         public Settings {
             if (keysFile != null && KeySet.parse(keysFile.get()).isEmpty()) {
@@ -100,7 +100,10 @@ public final class OidcProvider implements IdentityProvider, AutoCloseable {
     private final KeyRefresh refresh;
     private final Semaphore verifying = new Semaphore(PENDING_MAX);
 
-    /** Separate from {@link #verifying}, so that tokens with unknown keys can't keep out the others. */
+    /**
+     * Limits the tokens that wait for new keys. Separate from {@link #verifying}, so that tokens with unknown keys
+     * can't keep out tokens with known keys.
+     */
     private final Semaphore waiting = new Semaphore(PENDING_MAX);
 
     private final Semaphore redeeming = new Semaphore(REDEEMING_MAX);
@@ -120,7 +123,10 @@ public final class OidcProvider implements IdentityProvider, AutoCloseable {
     /** Whether a valid token has had groups. Guarded by {@link #verified}. */
     private boolean hasSeenGroups;
 
-    /** The parts of a token's only group, which may be a list in one text. Guarded by {@link #verified}. */
+    /**
+     * The names found within group claims that are one string instead of an array, for a hint to the operator. Guarded
+     * by {@link #verified}.
+     */
     private final Set<String> joinedGroups = new HashSet<>();
 
     /** The keys in {@link #stored}, as JSON. Owned by the thread of {@link #refresh}. */
@@ -289,7 +295,7 @@ public final class OidcProvider implements IdentityProvider, AutoCloseable {
         }
     }
 
-    /** Why tokens can't be verified, or soon may not be, for the health. */
+    /** Why tokens can't be verified, or soon may not be, for the health report. */
     public Optional<String> problem() {
         return refresh.problem();
     }
