@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.Readable;
 /**
  * Reads a request with a limited number of fields. Kafka's codec creates an object of about 50 bytes for each element,
  * which may take only one byte in the request. It also allocates lists with the declared size if at least as many bytes
- * remain. The first is limited by counting fields, the second by reporting fewer remaining bytes.
+ * remain. This class limits the objects by counting fields, and the lists by reporting fewer remaining bytes.
  */
 public final class BoundedReadable implements Readable {
 
