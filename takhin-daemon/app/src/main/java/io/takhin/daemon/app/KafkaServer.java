@@ -189,29 +189,29 @@ final class KafkaServer implements AutoCloseable {
 
     /** What share groups have done on this node; empty until the coordinators have started. */
     List<NodeMetrics.ShareRecords> shareRecords() {
-        var both = coordinators;
-        return both == null ? List.of() : both.shareFetching().counts().all();
+        var started = coordinators;
+        return started == null ? List.of() : started.shareFetching().counts().all();
     }
 
     private Coordinators started() {
-        var both = coordinators;
-        if (both == null) {
+        var started = coordinators;
+        if (started == null) {
             throw new TakhinException(
                     Rejections.error(new Rejection(Reason.NOT_READY, "the group coordinator is starting")));
         }
-        return both;
+        return started;
     }
 
     /** Describes the records that the coordinators on this node could not read, for the health report. */
     Optional<String> unreadableState() {
-        var both = coordinators;
-        return both == null ? Optional.empty() : both.unreadable();
+        var started = coordinators;
+        return started == null ? Optional.empty() : started.unreadable();
     }
 
     /** Deletes the state that the coordinators on this node could not read, and returns the number of records. */
     int deleteUnreadableState() {
-        var both = coordinators;
-        return both == null ? 0 : both.deleteUnreadable();
+        var started = coordinators;
+        return started == null ? 0 : started.deleteUnreadable();
     }
 
     /** The address that clients of the first listener connect to. */
@@ -263,7 +263,7 @@ final class KafkaServer implements AutoCloseable {
                 brokerConfigs);
         var producerIds = new ProducerIds(backend);
         var nodes = new NodeRequests(backend);
-        var both = Coordinators.start(
+        var started = Coordinators.start(
                 backend,
                 records,
                 rules,
@@ -273,7 +273,7 @@ final class KafkaServer implements AutoCloseable {
                 CoordinatorOptions.transactions(configuration),
                 node.access(),
                 memory);
-        coordinators = both;
+        coordinators = started;
         var core = new KafkaHandlers(
                 backend,
                 records,
@@ -281,22 +281,22 @@ final class KafkaServer implements AutoCloseable {
                 settings,
                 nodes,
                 producerIds,
-                both.transactionalProducers(),
-                new ClientAppends(backend, records, node.access(), both.transactionalAppends()),
+                started.transactionalProducers(),
+                new ClientAppends(backend, records, node.access(), started.transactionalAppends()),
                 listeners.quotas(),
-                both.configs());
+                started.configs());
         handlers = core;
         var all = new ArrayList<>(core.handlers());
-        all.addAll(both.handlers());
+        all.addAll(started.handlers());
         all.addAll(SecurityHandlers.of(backend));
         var guards = new GuardedApis(node.access(), node.audit(), backend::metadata);
         var quotas = listeners.quotas();
         all.addAll(new StreamsGroupHandlers(
-                        backend, both.groups(), guards.guarded(core.createTopics()), quotas::admitsNewTopic)
+                        backend, started.groups(), guards.guarded(core.createTopics()), quotas::admitsNewTopic)
                 .handlers());
-        all.addAll(both.shareFetching().handlers(settings.maxFetchBytes()));
+        all.addAll(started.shareFetching().handlers(settings.maxFetchBytes()));
         var forNodes = new ArrayList<>(all);
-        forNodes.addAll(both.shareState().handlers());
+        forNodes.addAll(started.shareState().handlers());
         nodes.serve(new ApiRegistry(forNodes));
         var _ = backend.onMetadata(_ -> quotas.update(backend::metadata));
         quotas.update(backend::metadata);
@@ -309,7 +309,7 @@ final class KafkaServer implements AutoCloseable {
                 backend,
                 records,
                 rules,
-                both.groupAdmin(),
+                started.groupAdmin(),
                 configuration.groups().offsetsRetention(),
                 KafkaNames.withLimits(brokerConfigs, configuration),
                 new MirrorMemory(
@@ -318,8 +318,8 @@ final class KafkaServer implements AutoCloseable {
                         memory.grant(MemoryShare.MIRROR_PRODUCERS, Long.MAX_VALUE)),
                 new SourceTokens(System::nanoTime),
                 DecompressedSize::exceeds,
-                both.settler()::settle));
-        return checks(backend, nodes, both);
+                started.settler()::settle));
+        return checks(backend, nodes, started);
     }
 
     /**
@@ -332,7 +332,7 @@ final class KafkaServer implements AutoCloseable {
                 configuration.kafka().requestMemory().bytes(), memory.bytes(MemoryShare.KAFKA_REQUESTS, mirrored)));
     }
 
-    private List<ProbeCheck> checks(Backend backend, NodeRequests nodes, Coordinators both) {
+    private List<ProbeCheck> checks(Backend backend, NodeRequests nodes, Coordinators started) {
         var checks = new ArrayList<ProbeCheck>();
         configuration.kafka().allListeners().forEach((name, listener) -> {
             int port = listeners.port(name);
@@ -348,21 +348,21 @@ final class KafkaServer implements AutoCloseable {
         });
         checks.add(ProbeCheck.of("connections", listeners::refusal));
         checks.add(ProbeCheck.of("certificate-files", certificates::problem));
-        checks.add(ProbeCheck.of("share-sessions", both.shareFetching()::refusal));
-        var transactions = both.transactions().topic();
+        checks.add(ProbeCheck.of("share-sessions", started.shareFetching()::refusal));
+        var transactions = started.transactions().topic();
         checks.add(new ProbeCheck(
                 "coordinators",
                 new CoordinatorCheck(
                         backend,
                         nodes,
-                        both.groups().topic(),
+                        started.groups().topic(),
                         transactions,
-                        both.shareState().topic())));
+                        started.shareState().topic())));
         checks.add(new ProbeCheck(
                 "transactions",
                 Problem.TRANSACTION_OVERDUE,
                 new TransactionCheck(
-                        backend, nodes, transactions, both.settler(), this::transactions, InstantSource.system())));
+                        backend, nodes, transactions, started.settler(), this::transactions, InstantSource.system())));
         return checks;
     }
 
@@ -376,9 +376,9 @@ final class KafkaServer implements AutoCloseable {
         if (core != null) {
             core.close();
         }
-        var both = coordinators;
-        if (both != null) {
-            both.close();
+        var started = coordinators;
+        if (started != null) {
+            started.close();
         }
     }
 }

@@ -70,9 +70,8 @@ final class LogCommits {
         return Objects.requireNonNullElse(synced, Manifest.EMPTY);
     }
 
-    @SuppressWarnings(
-            "ReferenceEquality") // Compares by identity: manifests are immutable, and comparing their content would be
-    // slow.
+    // Compares by identity: manifests are immutable, and comparing their content would be slow.
+    @SuppressWarnings("ReferenceEquality")
     boolean isStored(Manifest manifest) {
         return manifest == stored() && failure == null && removed.isEmpty();
     }
