@@ -32,6 +32,38 @@ class RaftSnapshotIT {
     Path directory;
 
     @Test
+    void purgesTheLogOfAReplicaThatIsIdleDuringEachSnapshot() throws Exception {
+        var often = RaftFixture.withFrequentSnapshots();
+        var byTime = new RaftOptions.Tuning(
+                often.electionMin(),
+                often.electionMax(),
+                Duration.ofSeconds(3),
+                Long.MAX_VALUE,
+                often.retentionInterval(),
+                often.producerExpiry(),
+                often.segmentBytes(),
+                often.entriesKept(),
+                often.replaceAfter(),
+                often.copiedBytesPerSecond());
+        try (var cluster = RaftCluster.start(directory, 3, 1, byTime)) {
+            // Given
+            var partition = create(cluster, "orders").partition(0);
+
+            // When the first file of the log is filled, and nothing is written afterwards
+            for (int entry = 0; entry < 40; entry++) {
+                done(cluster.node(1).append(partition, durable(batch("v".repeat(entry < 10 ? 700_000 : 1)))));
+            }
+
+            // Then
+            long deadlineNs = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+            while (IntStream.rangeClosed(1, 3).anyMatch(id -> RaftLogFiles.startsAtTheBeginning(cluster.directory(id)))) {
+                assertTrue(System.nanoTime() - deadlineNs < 0, "a Raft log is not purged");
+                RaftFixture.pause();
+            }
+        }
+    }
+
+    @Test
     void copiesWhatAReplicaMissedWhenTheLogIsPurged() throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1, RaftFixture.withFrequentSnapshots())) {
             // Given: a follower that is stopped while the log is purged

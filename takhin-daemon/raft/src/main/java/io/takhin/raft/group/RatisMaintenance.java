@@ -1,5 +1,6 @@
 package io.takhin.raft.group;
 
+import org.apache.ratis.server.impl.StateMachineUpdater;
 import io.takhin.raft.apply.RaftGroupStateMachine;
 import java.io.IOException;
 import java.util.Optional;
@@ -10,9 +11,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.Notificatio
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Configurations;
 import org.apache.ratis.server.impl.Votes;
@@ -25,12 +24,10 @@ import org.slf4j.LoggerFactory;
 final class RatisMaintenance implements ReplicaMaintenance {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisMaintenance.class);
-    private static final long PURGE_TIMEOUT_MS = 30_000;
 
     private final RatisNode node;
     private final RaftGroupId id;
     private final RaftGroupStateMachine states;
-    private final ClientId clientId = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
     RatisMaintenance(RatisNode node, RaftGroupId id, RaftGroupStateMachine states) {
@@ -41,20 +38,8 @@ final class RatisMaintenance implements ReplicaMaintenance {
 
     @Override
     public void purgeLog() {
-        if (running().isEmpty()) {
-            // A replica that is being added has no log to purge yet.
-            return;
-        }
-        var request = SnapshotManagementRequest.newCreate(
-                clientId, node.server().getId(), id, calls.incrementAndGet(), PURGE_TIMEOUT_MS, 1);
-        var _ = node.server().snapshotManagementAsync(request).whenComplete((reply, failure) -> {
-            if (failure != null) {
-                LOG.atWarn()
-                        .addKeyValue("group", states.name())
-                        .setCause(failure)
-                        .log("The Raft log was not purged");
-            }
-        });
+        // A replica that is being added has no log to purge yet.
+        running().ifPresent(StateMachineUpdater::requestPurge);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.apache.ratis.server.impl;
 
+import org.apache.ratis.server.RaftServer;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -22,13 +23,13 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>The entries of a {@link Proposals.Applier} go to it directly.
  *   <li>The original loses a signal that arrives just before it waits, and therefore polls every 100 ms.
- *   <li>It takes snapshots only on request, and then purges the log whatever the followers have.
+ *   <li>It takes no snapshots. It purges the log on request, whatever the followers have.
  * </ul>
  *
  * <p>Thread-safe. After a failure it closes the server, because skipping an entry would make the replica diverge.
  */
 @NullMarked
-final class StateMachineUpdater {
+public final class StateMachineUpdater {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateMachineUpdater.class);
 
@@ -42,6 +43,7 @@ final class StateMachineUpdater {
     private final Thread thread;
     private final Semaphore signals = new Semaphore(0);
     private final AtomicBoolean reloadDue = new AtomicBoolean();
+    private final AtomicBoolean purgeDue = new AtomicBoolean();
 
     /** The thread ends when it has applied this entry. */
     private final AtomicLong stopIndex = new AtomicLong(RUNNING);
@@ -70,6 +72,17 @@ final class StateMachineUpdater {
                 .build();
     }
 
+    /**
+     * Purges a replica's log soon, up to the index that {@link StateMachine#takeSnapshot} returns. Does not block.
+     * Ratis ignores its own request for a snapshot if no entry was applied after the newest one, so that request would
+     * never purge the log of a Raft group with little traffic.
+     */
+    public static void requestPurge(RaftServer.Division division) {
+        var updater = ((RaftServerImpl) division).getState().getStateMachineUpdater();
+        updater.purgeDue.set(true);
+        updater.notifyUpdater();
+    }
+
     void start() {
         onApplied.accept(appliedIndex);
         thread.start();
@@ -90,7 +103,7 @@ final class StateMachineUpdater {
         notifyUpdater();
     }
 
-    /** Called after the commit index has advanced, or a snapshot was requested. */
+    /** Called after the commit index has advanced, or other work has become due. */
     void notifyUpdater() {
         if (signals.availablePermits() == 0) {
             signals.release();
@@ -145,7 +158,7 @@ final class StateMachineUpdater {
             apply(entry);
             onApplied.accept(++appliedIndex);
         }
-        if (!reloadDue.get() && server.getSnapshotRequestHandler().shouldTriggerTakingSnapshot()) {
+        if (!reloadDue.get() && purgeDue.getAndSet(false)) {
             purge();
         }
         return stopAt == RUNNING;
@@ -160,10 +173,10 @@ final class StateMachineUpdater {
     }
 
     private void purge() throws IOException {
-        long index = Math.min(stateMachine.takeSnapshot(), appliedIndex);
-        server.getSnapshotRequestHandler().completeTakingSnapshot(index);
-        if (index >= 0) {
-            var _ = log.purge(index);
+        var newest = stateMachine.getLatestSnapshot();
+        // A snapshot beyond the applied entries is being installed, and the installation purges the log itself.
+        if (newest != null && newest.getIndex() <= appliedIndex) {
+            var _ = log.purge(Math.min(stateMachine.takeSnapshot(), appliedIndex));
         }
     }
 
