@@ -270,7 +270,8 @@ class OperatorIT {
                         .code());
         assertEquals(
                 0,
-                runHere("login", "worker", "--password-file", password.toString()).code());
+                runHere("login", "worker", "--password-file", password.toString())
+                        .code());
         try {
             // When
             var first = run("consume", "jobs", "--share", "workers", "-n", "1");
@@ -306,7 +307,8 @@ class OperatorIT {
         // Given
         assertEquals(0, runHere("topic", "create", "grouped").code());
         var input = Files.writeString(directory.resolve("records.txt"), "1\n2\n3\n");
-        assertEquals(0, runHere("produce", "grouped", "--file", input.toString()).code());
+        assertEquals(
+                0, runHere("produce", "grouped", "--file", input.toString()).code());
         var password = Files.writeString(directory.resolve("reader.password"), "their secret\n");
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString("rw-------"));
         assertEquals(
@@ -330,7 +332,8 @@ class OperatorIT {
 
         // When a member does not answer any more, and the group waits for it
         var silent = member("grouped", "readers");
-        assertEquals(0, runHere("produce", "grouped", "--file", input.toString()).code());
+        assertEquals(
+                0, runHere("produce", "grouped", "--file", input.toString()).code());
         var next = run("consume", "grouped", "--group", "readers", "--idle", "1s");
 
         // Then joining does not count as idle time
@@ -581,7 +584,8 @@ class OperatorIT {
                 runHere("user", "create", topic, "--password-file", password.toString())
                         .code());
         assertEquals(
-                0, runHere("login", topic, "--password-file", password.toString()).code());
+                0,
+                runHere("login", topic, "--password-file", password.toString()).code());
     }
 
     /** Starts {@code consume} with a pipe to a shell script. The second process is the script. */
@@ -704,7 +708,8 @@ class OperatorIT {
             assertEquals(
                     0, run("consume", "trimmed", "--group", "behind", "-n", "3").code());
             assertEquals(
-                    0, runHere("topic", "trim", "trimmed", "--to", "10", "--yes").code());
+                    0,
+                    runHere("topic", "trim", "trimmed", "--to", "10", "--yes").code());
 
             // When
             var old = run("consume", "trimmed", "--group", "behind", "--from", "end", "--idle", "1s");

@@ -152,9 +152,8 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
         var known = client.call(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Request(), timeout)
                 .configs();
         compare(wanted, known, "the defaults")
-                .ifPresent(edit -> plan.add(
-                        new Change(Action.ALTER, Kind.DEFAULTS, "topics", edit.detail()),
-                        setDefaults(edit)));
+                .ifPresent(edit ->
+                        plan.add(new Change(Action.ALTER, Kind.DEFAULTS, "topics", edit.detail()), setDefaults(edit)));
     }
 
     private Consumer<Boolean> setDefaults(ConfigEdit edit) {

@@ -1,6 +1,5 @@
 package io.takhin.cli.topic;
 
-import java.util.Optional;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Description;
@@ -18,6 +17,7 @@ import io.takhin.common.admin.topic.TopicSetDefaults;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** {@code topic set-defaults}. */
 public record TopicSetDefaultsCommand(Clients clients) implements Command {

@@ -1,9 +1,7 @@
 package io.takhin.cli.shell;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.time.Duration;
-import java.time.Instant;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.client.ProtectedClient;
 import io.takhin.cli.command.Clients;
@@ -11,6 +9,8 @@ import io.takhin.cli.command.GlobalOptions;
 import io.takhin.cli.fake.Replies;
 import io.takhin.cli.user.NameKind;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

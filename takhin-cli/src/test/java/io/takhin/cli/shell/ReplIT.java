@@ -138,9 +138,7 @@ class ReplIT {
     @Test
     void startsOnATerminalWithoutAnEntryInTerminfo() throws IOException, InterruptedException {
         // When
-        Files.writeString(
-                home.resolve("again.sh"),
-                "TERM=no-such-term exec '" + String.join("' '", REPL) + "'\n");
+        Files.writeString(home.resolve("again.sh"), "TERM=no-such-term exec '" + String.join("' '", REPL) + "'\n");
         run("!clear; sh again.sh");
         window.enter("context list");
 

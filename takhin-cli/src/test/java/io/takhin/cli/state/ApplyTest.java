@@ -89,7 +89,9 @@ class ApplyTest {
         // Given
         var client = cluster()
                 .answer(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Reply(Map.of("segment.ms", "60000")))
-                .answer(AdminMethods.TOPIC_SET_DEFAULTS, new TopicSetDefaults.Reply(Change.CHANGED, false, List.of(), null));
+                .answer(
+                        AdminMethods.TOPIC_SET_DEFAULTS,
+                        new TopicSetDefaults.Reply(Change.CHANGED, false, List.of(), null));
         var exported = new CliRun(client);
         assertEquals(ExitCode.OK, exported.run("export", "--only", "defaults"), exported.err());
         var same = new CliRun(client).in(exported.out());
@@ -112,7 +114,9 @@ class ApplyTest {
         // Given
         var client = cluster()
                 .answer(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Reply(Map.of("retention.ms", "-1")))
-                .answer(AdminMethods.TOPIC_SET_DEFAULTS, new TopicSetDefaults.Reply(Change.CHANGED, true, List.of(), null));
+                .answer(
+                        AdminMethods.TOPIC_SET_DEFAULTS,
+                        new TopicSetDefaults.Reply(Change.CHANGED, true, List.of(), null));
         var cli = new CliRun(client).in("defaults: {}");
 
         // When
@@ -133,7 +137,9 @@ class ApplyTest {
         var client = cluster()
                 .answer(AdminMethods.TOPIC_DEFINITIONS, new TopicDefinitions.Reply(List.of(orders)))
                 .answer(AdminMethods.TOPIC_DEFAULTS, new TopicDefaults.Reply(Map.of("retention.ms", "60000")))
-                .answer(AdminMethods.TOPIC_SET_DEFAULTS, new TopicSetDefaults.Reply(Change.CHANGED, false, List.of(), null));
+                .answer(
+                        AdminMethods.TOPIC_SET_DEFAULTS,
+                        new TopicSetDefaults.Reply(Change.CHANGED, false, List.of(), null));
         var cli = new CliRun(client)
                 .in("{defaults: {retention.ms: -1}, topics: [{name: orders, configs: {}}, {name: payments}]}");
 

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 /** Checks that the references in docs match the types. */
 class ReferencesTest {
 
-    private static final String COMMAND = "mvn -pl takhin-common -am test -Dtest=ReferencesTest -Dtakhin.references=write";
+    private static final String COMMAND =
+            "mvn -pl takhin-common -am test -Dtest=ReferencesTest -Dtakhin.references=write";
 
     /** Tests run in their module's directory. */
     private static final Path DOCS = Path.of("..", "docs");

@@ -1,6 +1,5 @@
 package io.takhin.cli.record.consume;
 
-import io.takhin.common.admin.client.AdminClient;
 import io.takhin.cli.client.Logins;
 import io.takhin.cli.client.ProtectedClient;
 import io.takhin.cli.command.Clients;
@@ -15,6 +14,7 @@ import io.takhin.cli.record.group.ConsumerGroupRequest;
 import io.takhin.cli.record.group.KafkaLogin;
 import io.takhin.cli.record.group.ShareGroupConsumption;
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.cluster.NodeInfo;
 import io.takhin.common.admin.group.ConsumerGroupLag;

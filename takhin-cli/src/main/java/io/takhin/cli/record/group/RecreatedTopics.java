@@ -1,11 +1,11 @@
 package io.takhin.cli.record.group;
 
-import java.util.function.LongSupplier;
 import io.takhin.common.error.TakhinException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -28,7 +28,11 @@ final class RecreatedTopics {
      * Records the ids of the topics. {@code currentId} throws {@link TakhinException} if it can't find a topic's id.
      */
     RecreatedTopics(
-            String group, Iterable<String> topics, UnaryOperator<String> currentId, Consumer<String> warn, LongSupplier clockNs) {
+            String group,
+            Iterable<String> topics,
+            UnaryOperator<String> currentId,
+            Consumer<String> warn,
+            LongSupplier clockNs) {
         this.group = group;
         this.topics = topics;
         this.currentId = currentId;

@@ -1,10 +1,10 @@
 package io.takhin.common.admin.topic;
 
-import org.jspecify.annotations.Nullable;
 import io.takhin.common.admin.ChangeReport;
 import io.takhin.common.json.Doc;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Method topic.set-defaults. */
 public final class TopicSetDefaults {

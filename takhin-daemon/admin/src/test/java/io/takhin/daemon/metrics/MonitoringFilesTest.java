@@ -66,8 +66,7 @@ class MonitoringFilesTest {
         arguments.add(testFile(rules, test("ALERTS", Alerts.HEALTHY, "")));
         for (var alert : Alerts.all()) {
             // A test evaluates all rules of its file, so each alert has a file of its own.
-            var own = Files.writeString(
-                    Files.createTempFile(directory, alert.name(), ".yaml"), rules(List.of(alert)));
+            var own = Files.writeString(Files.createTempFile(directory, alert.name(), ".yaml"), rules(List.of(alert)));
             var firing = "count(ALERTS{alertname=\"" + alert.name() + "\",alertstate=\"firing\"})";
             arguments.add(testFile(own, test(firing, alert.cause(), "{labels: '{}', value: 1}")));
         }

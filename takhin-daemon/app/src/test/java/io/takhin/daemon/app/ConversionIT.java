@@ -1,12 +1,8 @@
 package io.takhin.daemon.app;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import io.takhin.common.net.NodeTls;
-import io.takhin.common.error.TakhinException;
-import io.takhin.common.config.ConfigSources;
-import io.takhin.common.config.ConfigLoader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
@@ -19,7 +15,11 @@ import io.takhin.common.admin.security.UserList;
 import io.takhin.common.admin.security.UserPut;
 import io.takhin.common.admin.stream.ProduceMessage;
 import io.takhin.common.admin.stream.ProduceOpen;
+import io.takhin.common.config.ConfigLoader;
+import io.takhin.common.config.ConfigSources;
 import io.takhin.common.error.AdminError;
+import io.takhin.common.error.TakhinException;
+import io.takhin.common.net.NodeTls;
 import io.takhin.common.security.Acl;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.directory.DirectoryInit;
@@ -145,10 +145,12 @@ class ConversionIT {
         }
 
         // Then the configuration that packages install is refused, with the way to a cluster.
-        var packaged = ConfigLoader.load(new ConfigSources(null, true, Map.of("--initial-voters", "1@" + raft), Map.of()))
+        var packaged = ConfigLoader.load(
+                        new ConfigSources(null, true, Map.of("--initial-voters", "1@" + raft), Map.of()))
                 .configuration();
         assertTrue(RaftNodeConfig.isWanted(packaged, data));
-        var refusal = assertThrows(TakhinException.class, () -> new RaftNodeConfig(packaged).options(data, NodeTls.NONE));
+        var refusal =
+                assertThrows(TakhinException.class, () -> new RaftNodeConfig(packaged).options(data, NodeTls.NONE));
         assertTrue(String.valueOf(refusal.error().hint()).contains("takhin init --convert --data-dir " + data));
 
         // When

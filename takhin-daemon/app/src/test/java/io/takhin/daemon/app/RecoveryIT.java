@@ -75,7 +75,8 @@ class RecoveryIT {
             var plan = Recoveries.run(request -> cluster.recover(2, request));
             cluster.start(1, 3);
             for (int id : List.of(1, 3)) {
-                cluster.await("the fencing of node " + id, () -> cluster.refusal(id).isPresent());
+                cluster.await(
+                        "the fencing of node " + id, () -> cluster.refusal(id).isPresent());
                 assertTrue(Files.exists(cluster.data(id).resolve(RemovedMark.FILE)));
             }
             var members = cluster.call(2, AdminMethods.NODE_LIST, new NodeList.Request());

@@ -413,8 +413,7 @@ class ServeIT {
                 "1@127.0.0.1:7001,2@127.0.0.1:7002");
         var unusable = runToEnd("--data-dir", "/proc/none", "--admin", "127.0.0.1:0");
         var fourth = directory.resolve("fourth");
-        Files.writeString(
-                Files.createDirectories(fourth.resolve("tls")).resolve("identity.json"), "no certificate");
+        Files.writeString(Files.createDirectories(fourth.resolve("tls")).resolve("identity.json"), "no certificate");
         DirectoryFormat.mark(fourth);
         var damaged = runToEnd("--data-dir", fourth.toString(), "--admin", "127.0.0.1:0");
 

@@ -1,6 +1,5 @@
 package io.takhin.daemon.backup;
 
-import io.takhin.daemon.core.metadata.ClusterControl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.admin.FakeBackend;
 import io.takhin.daemon.core.Outcome;
+import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ConfigChange;
 import io.takhin.daemon.port.NewTopic;
@@ -67,7 +67,8 @@ class GuardedBackendTest {
 
             // When
             var change = new ConfigChange(Map.of("log." + config, "1000"), List.of());
-            backend.alterNodeConfigs(ClusterControl.ALL_NODES, change, ChangeOptions.DEFAULT).join();
+            backend.alterNodeConfigs(ClusterControl.ALL_NODES, change, ChangeOptions.DEFAULT)
+                    .join();
 
             // Then
             assertEquals(!stored && config.equals("retention.ms"), backend.wasChangedWithoutRestorePoint(null, -1));

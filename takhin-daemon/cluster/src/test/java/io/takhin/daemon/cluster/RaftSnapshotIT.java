@@ -56,7 +56,8 @@ class RaftSnapshotIT {
 
             // Then
             long deadlineNs = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-            while (IntStream.rangeClosed(1, 3).anyMatch(id -> RaftLogFiles.startsAtTheBeginning(cluster.directory(id)))) {
+            while (IntStream.rangeClosed(1, 3)
+                    .anyMatch(id -> RaftLogFiles.startsAtTheBeginning(cluster.directory(id)))) {
                 assertTrue(System.nanoTime() - deadlineNs < 0, "a Raft log is not purged");
                 RaftFixture.pause();
             }

@@ -1,7 +1,7 @@
 package io.takhin.daemon.direct;
 
-import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.Checksums;
+import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;

@@ -1,6 +1,5 @@
 package io.takhin.raft.group;
 
-import org.apache.ratis.server.impl.StateMachineUpdater;
 import io.takhin.raft.apply.RaftGroupStateMachine;
 import java.io.IOException;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Configurations;
+import org.apache.ratis.server.impl.StateMachineUpdater;
 import org.apache.ratis.server.impl.Votes;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.util.LifeCycle;

@@ -119,8 +119,9 @@ public final class LeaderBalancer {
                 found.put(group, successors.first(group, fit));
             } else if (!isPaused() && !unsteady && group instanceof DataGroupMember data && !isMoving(data)) {
                 preferred(group)
-                        .filter(to ->
-                                to != self() && candidates(group, steadyForLeadershipMs).contains(to) && isComplete(to, group))
+                        .filter(to -> to != self()
+                                && candidates(group, steadyForLeadershipMs).contains(to)
+                                && isComplete(to, group))
                         .ifPresent(to -> toPreferred.put(group, successors.first(group, List.of(to))));
             }
         }
