@@ -134,7 +134,8 @@ class LongLifeIT {
 
     /**
      * A log keeps its tombstones for a minute after it was copied to a new node, which happens in each round. Only a
-     * later compaction removes them, and that needs new records.
+     * later compaction removes them, and that needs new records. Kafka's coordinator keeps a cleared weak reference for
+     * the consumer groups that it has loaded from the uncompacted log, until it is loaded again or has 10,000 new ones.
      */
     private void compactOffsetsAfterTheLastCopy() throws Exception {
         run(1, "topic", "alter", "__consumer_offsets", "-c", "min.cleanable.dirty.ratio=0");
@@ -143,6 +144,7 @@ class LongLifeIT {
             createAndDelete(TOPICS_AT_ONCE);
             Pause.of(Duration.ofSeconds(3));
         }
+        lead(2);
     }
 
     private void live(int elections, int topics) throws Exception {
@@ -251,8 +253,6 @@ class LongLifeIT {
             // The last 32 data groups that the node has left.
             case "bytes of small files" -> 100 + 5L * Math.min(32, ROUNDS);
             case "bytes of records" -> 100_000 + 1000L * ROUNDS;
-            // Each of the three shards of Kafka's coordinator removes cleared references after 10,000 new ones.
-            case "WeakReference" -> 32_000;
             // The clients of the last day, the metrics of the last hour, and the timeouts of the last minutes.
             case "AnonymousClients$Key",
                     "History$Point",
