@@ -34,6 +34,15 @@ public final class SocketInput extends InputStream {
         return position < limit || fill();
     }
 
+    /** Whether the peer has closed its side and all its bytes were read. Waits a millisecond, whatever the deadline. */
+    public boolean hasEnded() throws IOException {
+        try {
+            return position == limit && !fill(1);
+        } catch (SocketTimeoutException e) {
+            return false;
+        }
+    }
+
     @Override
     public int read() throws IOException {
         if (position == limit && !fill()) {
@@ -67,7 +76,11 @@ public final class SocketInput extends InputStream {
     }
 
     private boolean fill() throws IOException {
-        int count = transport.read(buffer, 0, BUFFER_BYTES, timeoutMs());
+        return fill(timeoutMs());
+    }
+
+    private boolean fill(int timeoutMs) throws IOException {
+        int count = transport.read(buffer, 0, BUFFER_BYTES, timeoutMs);
         position = 0;
         limit = Math.max(count, 0);
         return count > 0;

@@ -195,6 +195,9 @@ final class Dispatcher implements HttpHandler {
                 WebUiLimits.requireOwnToken(exchange, request);
             }
             route.rule().check(permits, request);
+            if (!reads) {
+                requireWaitingClient(exchange, route.method());
+            }
             // Size estimates are kept by method name, not by path: clients can choose any number of paths.
             var method = route.method().name();
             long reserved = replies.reserve(method, arrival);
@@ -215,6 +218,18 @@ final class Dispatcher implements HttpHandler {
             }
             var json = replies.json(method, route.filter().apply(permits, reply), reserved, arrival);
             exchange.respond(200, JSON, json);
+        }
+    }
+
+    /**
+     * A request can wait in the socket of a paused node long after its client has timed out. Making the change then
+     * would undo the changes that the operator has made through other nodes in the meantime.
+     */
+    private static void requireWaitingClient(HttpExchange exchange, AdminMethod<?, ?> method) throws IOException {
+        if (exchange.isAbandoned()) {
+            LOG.atInfo().addKeyValue("method", method.name()).log("A request is dropped, because its client has gone");
+            throw TakhinException.of(ErrorCode.REFUSED, "the client has closed the connection")
+                    .withHint("keep both directions open until the reply arrives");
         }
     }
 

@@ -1,5 +1,8 @@
 package io.takhin.daemon.app;
 
+import io.takhin.common.error.Applied;
+import io.takhin.common.admin.topic.TopicList;
+import io.takhin.common.admin.topic.TopicCreate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -154,6 +157,26 @@ class ServeIT {
 
             // Then
             assertEquals(1, client.receive().getInt());
+        }
+    }
+
+    @Test
+    void dropsAChangeThatTimedOutWhileTheNodeWasPaused() throws Exception {
+        try (var daemon = ProcessCluster.startSingle(directory.resolve("data"))) {
+            // Given
+            var create = new TopicCreate.Request("late", 1, 1, Map.of(), false, false);
+            daemon.signal(1, "STOP");
+            var failure = assertThrows(
+                    TakhinException.class,
+                    () -> daemon.call(1, AdminMethods.TOPIC_CREATE, create, Duration.ofSeconds(1)));
+            assertEquals(Applied.UNKNOWN, failure.error().applied());
+
+            // When
+            daemon.signal(1, "CONT");
+
+            // Then
+            daemon.await("the request is dropped", () -> daemon.log(1).contains("its client has gone"));
+            assertEquals(List.of(), daemon.call(1, AdminMethods.TOPIC_LIST, new TopicList.Request(false)).topics());
         }
     }
 

@@ -66,6 +66,10 @@ final class HttpConnection {
         in.deadline(nanos);
     }
 
+    boolean hasInputEnded() throws IOException {
+        return in.hasEnded();
+    }
+
     void writeTimeout(Duration timeout) {
         writeTimeoutNanos = timeout.toNanos();
     }

@@ -60,6 +60,11 @@ public final class HttpExchange {
         return body;
     }
 
+    /** Whether the client has closed the connection after the body, which must have been read. Takes a millisecond. */
+    public boolean isAbandoned() throws IOException {
+        return connection.hasInputEnded();
+    }
+
     /** Marks the request as completely received. From then on the connection isn't closed in favour of a new one. */
     public void received() {
         connection.received();
