@@ -83,7 +83,7 @@ public final class MemberClocks {
         return skewMs > 0
                 ? "its clock is about " + minutes + " min ahead of another node's clock, so it compacts nothing"
                 : "its clock is about " + minutes + " min behind another node's clock, so as a leader it refuses"
-                        + " records that need an append time";
+                        + " records that need an append time, and records that seem to be from the future";
     }
 
     /**
