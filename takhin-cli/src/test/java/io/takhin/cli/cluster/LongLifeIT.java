@@ -271,7 +271,8 @@ class LongLifeIT {
             case "RaftPeerId", "RaftMember", "ByteString$LiteralByteString", "MemoizedSupplier", "LeaderEpochs$Entry" ->
                 NOISE + 8L * ROUNDS;
             // All of these consist of the JDK's classes too, so only long runs find what has no class of its own.
-            default -> name.matches("(\\[|java|jdk|sun).*") ? 10_000 : NOISE;
+            // Chronicle Map keeps six objects of some classes for each thread that has written to it.
+            default -> name.matches("(\\[|java|jdk|sun).*") ? 10_000 : name.startsWith("net.openhft.") ? 200 : NOISE;
         };
     }
 
