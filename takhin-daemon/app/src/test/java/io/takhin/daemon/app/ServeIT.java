@@ -1,8 +1,5 @@
 package io.takhin.daemon.app;
 
-import io.takhin.common.error.Applied;
-import io.takhin.common.admin.topic.TopicList;
-import io.takhin.common.admin.topic.TopicCreate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +16,10 @@ import io.takhin.common.admin.record.RecordRead;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.ProduceMessage;
 import io.takhin.common.admin.stream.ProduceOpen;
+import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.error.AdminError;
+import io.takhin.common.error.Applied;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
 import io.takhin.daemon.app.directory.DirectoryFormat;
@@ -176,7 +176,10 @@ class ServeIT {
 
             // Then
             daemon.await("the request is dropped", () -> daemon.log(1).contains("its client has gone"));
-            assertEquals(List.of(), daemon.call(1, AdminMethods.TOPIC_LIST, new TopicList.Request(false)).topics());
+            assertEquals(
+                    List.of(),
+                    daemon.call(1, AdminMethods.TOPIC_LIST, new TopicList.Request(false))
+                            .topics());
         }
     }
 

@@ -142,7 +142,9 @@ public final class KeptTopic {
                                         : "; " + replay.problems().getFirst()))
                 .withHint(
                         others.isEmpty()
-                                ? "name a data directory, its before-reset-N, its logs/.trash, or a directory in that;" + " copy a file stray-TOPIC-PARTITION_OFFSET.log.N to TOPIC-PARTITION/OFFSET.log first"
+                                ? "name a data directory, its before-reset-N, its logs/.trash, or a directory in that;"
+                                      + " copy a file stray-TOPIC-PARTITION_OFFSET.log.N to TOPIC-PARTITION/OFFSET.log"
+                                      + " first"
                                 : "try " + others.stream().map(Path::toString).collect(Collectors.joining(" or ")));
     }
 
