@@ -247,7 +247,7 @@ class MembershipIT {
             cluster.await(
                     "each node leads a data group", () -> leadersOfData(cluster).equals(Set.of("1", "2", "3")));
             // When
-            cluster.kill(3);
+            cluster.stop(3);
             cluster.await("the others lead all", () -> leadersOfData(cluster).equals(Set.of("1", "2")));
             cluster.start(3);
             // Then
