@@ -12,6 +12,7 @@ import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Block;
+import io.takhin.cli.output.Failures;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.group.ConsumerGroupDelete;
@@ -86,7 +87,7 @@ public record ConsumerGroupDeleteCommand(Clients clients) implements Command {
 
     private static String line(Deleted group, boolean dryRun) {
         if (group.error() != null) {
-            return "failed: group " + group.name() + ": " + group.error().message();
+            return Failures.line("group " + group.name(), group.error());
         }
         return group.change() == Change.DELETED
                 ? DryRun.verb(dryRun, "deleted", "delete") + " group " + group.name()

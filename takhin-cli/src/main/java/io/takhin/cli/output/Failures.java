@@ -18,6 +18,11 @@ public final class Failures {
         return error == null ? "" : error.message();
     }
 
+    /** The line of output for an item that has failed, or whose outcome is unknown. */
+    public static String line(String item, AdminError error) {
+        return (error.applied() == Applied.UNKNOWN ? "unknown: " : "failed: ") + item + ": " + error.message();
+    }
+
     /** Throws the first failure if all items failed. */
     public static void ofAll(List<@Nullable AdminError> errors) {
         var failed = errors.stream().filter(Objects::nonNull).toList();

@@ -87,7 +87,7 @@ public final class Cli {
             console.out().flush();
             return ExitCode.OK;
         } catch (TakhinException e) {
-            return Thread.interrupted() ? ExitCode.INTERRUPTED : failed(e, globals, form);
+            return Thread.interrupted() ? interrupted(e.error(), invocation) : failed(e, globals, form);
         } catch (EndedException e) {
             return e.code();
         } catch (InterruptedException e) {
@@ -97,6 +97,14 @@ public final class Cli {
         } catch (RuntimeException e) {
             return failed(internal(e), globals, form);
         }
+    }
+
+    /** Ctrl-C can't take back a request that the node has begun to execute. */
+    private static ExitCode interrupted(AdminError error, Invocation invocation) {
+        if (error.applied() != Applied.NO) {
+            invocation.warn("interrupted, but the change may have been made, or may still be completed");
+        }
+        return ExitCode.INTERRUPTED;
     }
 
     /** Reports a command of the daemon in the client package, which does not contain the daemon. */

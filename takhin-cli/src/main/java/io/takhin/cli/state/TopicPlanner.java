@@ -215,8 +215,9 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
             return;
         }
         add(Action.DELETE, topic.name(), shape, dryRun -> {
-            var reply = client.call(
-                    AdminMethods.TOPIC_DELETE, new TopicDelete.Request(List.of(topic.name()), true, dryRun), timeout);
+            var request =
+                    new TopicDelete.Request(List.of(topic.name()), true, dryRun, Map.of(topic.name(), topic.id()));
+            var reply = client.call(AdminMethods.TOPIC_DELETE, request, timeout);
             reply.topics().stream()
                     .flatMap(deleted -> Stream.ofNullable(deleted.warning()))
                     .forEach(warn);

@@ -12,6 +12,7 @@ import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Block;
+import io.takhin.cli.output.Failures;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.admin.AdminMethods;
@@ -21,8 +22,10 @@ import io.takhin.common.admin.topic.TopicDelete.Deleted;
 import io.takhin.common.model.TopicNames;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** {@code topic delete}. */
 public record TopicDeleteCommand(Clients clients) implements Command {
@@ -56,8 +59,8 @@ public record TopicDeleteCommand(Clients clients) implements Command {
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
         new Deletion<>(
-                        dryRun -> call(invocation, dryRun),
-                        _ -> call(invocation, false),
+                        dryRun -> call(invocation, dryRun, null),
+                        plan -> call(invocation, false, plan.ids()),
                         reply -> reply.topics().stream().map(Deleted::error).toList(),
                         TopicDeleteCommand::question,
                         VIEW,
@@ -73,8 +76,8 @@ public record TopicDeleteCommand(Clients clients) implements Command {
         return lost.isEmpty() ? Optional.empty() : Optional.of("Delete " + String.join(", ", lost));
     }
 
-    private TopicDelete.Reply call(Invocation invocation, boolean dryRun) {
-        var request = new TopicDelete.Request(invocation.get(TOPICS), invocation.get(IF_EXISTS), dryRun);
+    private TopicDelete.Reply call(Invocation invocation, boolean dryRun, @Nullable Map<String, String> ids) {
+        var request = new TopicDelete.Request(invocation.get(TOPICS), invocation.get(IF_EXISTS), dryRun, ids);
         var reply = clients.call(invocation, AdminMethods.TOPIC_DELETE, request);
         reply.topics().stream().map(Deleted::warning).filter(Objects::nonNull).forEach(invocation::warn);
         return reply;
@@ -100,7 +103,7 @@ public record TopicDeleteCommand(Clients clients) implements Command {
 
     private static String line(Deleted topic, boolean dryRun) {
         if (topic.error() != null) {
-            return "failed: topic " + topic.name() + ": " + topic.error().message();
+            return Failures.line("topic " + topic.name(), topic.error());
         }
         return topic.change() == Change.DELETED
                 ? DryRun.verb(dryRun, "deleted", "delete") + " " + shape(topic)

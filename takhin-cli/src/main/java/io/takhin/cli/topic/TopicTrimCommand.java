@@ -112,16 +112,17 @@ public record TopicTrimCommand(Clients clients) implements Command {
             var trimmed = plan.partitions().stream()
                     .map(planned -> planned.after() == planned.before()
                             ? planned
-                            : trim(client, plan.name(), planned, Duration.ofNanos(endNs - clock.getAsLong())))
+                            : trim(client, plan, planned, Duration.ofNanos(endNs - clock.getAsLong())))
                     .toList();
             boolean changed = trimmed.stream().anyMatch(one -> one.after() != one.before());
-            return new TopicTrim.Reply(changed ? Change.CHANGED : Change.UNCHANGED, false, plan.name(), trimmed);
+            return new TopicTrim.Reply(
+                    changed ? Change.CHANGED : Change.UNCHANGED, false, plan.name(), trimmed, plan.id());
         }
     }
 
-    private static Trimmed trim(AdminClient client, String topic, Trimmed planned, Duration timeout) {
+    private static Trimmed trim(AdminClient client, TopicTrim.Reply plan, Trimmed planned, Duration timeout) {
         var to = new OffsetSpec(OffsetSpec.Kind.OFFSET, planned.after());
-        var request = new TopicTrim.Request(topic, List.of(planned.partition()), to, false);
+        var request = new TopicTrim.Request(plan.name(), List.of(planned.partition()), to, false, plan.id());
         try {
             return client.call(AdminMethods.TOPIC_TRIM, request, timeout)
                     .partitions()

@@ -52,7 +52,8 @@ public final class Replies {
                                 "orders",
                                 List.of(
                                         new TopicTrim.Trimmed(0, 100, 1500, null),
-                                        new TopicTrim.Trimmed(1, 0, 0, null))))
+                                        new TopicTrim.Trimmed(1, 0, 0, null)),
+                                null))
                 .answer(
                         AdminMethods.TOPIC_DELETE,
                         new TopicDelete.Reply(

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 
 class TopicTrimTest {
 
+    private static final String ID = "AAAAAAAAAAEAAAAAAAAAAg";
+
     /** A client whose dry run finds records in the partitions 0 and 2. */
     private static FakeAdminClient client() {
         return new FakeAdminClient()
@@ -29,12 +31,13 @@ class TopicTrimTest {
                                 List.of(
                                         new Trimmed(0, 100, 1500, null),
                                         new Trimmed(1, 7, 7, null),
-                                        new Trimmed(2, 0, 20, null))));
+                                        new Trimmed(2, 0, 20, null)),
+                                ID));
     }
 
     private static TopicTrim.Reply trimmed(int partition, long before, long after) {
         return new TopicTrim.Reply(
-                Change.CHANGED, false, "orders", List.of(new Trimmed(partition, before, after, null)));
+                Change.CHANGED, false, "orders", List.of(new Trimmed(partition, before, after, null)), ID);
     }
 
     @Test
@@ -52,8 +55,8 @@ class TopicTrimTest {
         assertEquals(
                 List.of(
                         new TopicTrim.Request("orders", List.of(), OffsetSpec.END, true),
-                        new TopicTrim.Request("orders", List.of(0), OffsetSpec.parse("1500"), false),
-                        new TopicTrim.Request("orders", List.of(2), OffsetSpec.parse("20"), false)),
+                        new TopicTrim.Request("orders", List.of(0), OffsetSpec.parse("1500"), false, ID),
+                        new TopicTrim.Request("orders", List.of(2), OffsetSpec.parse("20"), false, ID)),
                 client.requests());
     }
 

@@ -4,6 +4,9 @@ import io.takhin.common.admin.ChangeReport;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.json.Doc;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Method topic.delete. */
@@ -18,7 +21,18 @@ public final class TopicDelete {
             @Doc("Whether to ignore missing topics.") boolean ifExists,
 
             @Doc("Whether to check the request without changing anything.")
-            boolean dryRun) {}
+            boolean dryRun,
+
+            @Doc("The ids of the topics that a user has confirmed, by name. If it is present, a topic that was"
+                    + " created since is not deleted.")
+            @Nullable
+            Map<String, String> ids) {
+
+        /** A request for whichever topics have these names. */
+        public Request(List<String> names, boolean ifExists, boolean dryRun) {
+            this(names, ifExists, dryRun, null);
+        }
+    }
 
     @Doc("The result for each topic.")
     public record Reply(
@@ -29,12 +43,22 @@ public final class TopicDelete {
         public boolean changed() {
             return topics.stream().anyMatch(ChangeReport::changed);
         }
+
+        /** The ids of the topics that were found, by name. */
+        public Map<String, String> ids() {
+            var ids = new TreeMap<String, String>();
+            topics.forEach(topic -> Optional.ofNullable(topic.id()).ifPresent(id -> ids.put(topic.name(), id)));
+            return ids;
+        }
     }
 
     @Doc("The result for one topic.")
     public record Deleted(
             @Doc("Its name.") String name,
-            @Doc("deleted or unchanged.") Change change,
+
+            @Doc("deleted, or unchanged. With an error, its member applied says whether it may have been deleted.")
+            Change change,
+
             @Doc("The number of its partitions.") int partitions,
 
             @Doc("Size of its segments on the answering node, in bytes.")
@@ -43,12 +67,14 @@ public final class TopicDelete {
             @Doc("Why it was not deleted.") @Nullable AdminError error,
 
             @Doc("Says so if it was deleted although the continuous backup could not store its last records.") @Nullable
-            String warning)
+            String warning,
+
+            @Doc("Its id, if it was found.") @Nullable String id)
             implements ChangeReport.WithKind {
 
-        /** A result without a warning. */
+        /** A result without a warning and an id. */
         public Deleted(String name, Change change, int partitions, long sizeBytes, @Nullable AdminError error) {
-            this(name, change, partitions, sizeBytes, error, null);
+            this(name, change, partitions, sizeBytes, error, null, null);
         }
     }
 }

@@ -20,7 +20,18 @@ public final class TopicTrim {
             @Doc("The offset: end, N, -N or @TIME.") OffsetSpec to,
 
             @Doc("Whether to check the request without changing anything.")
-            boolean dryRun) {}
+            boolean dryRun,
+
+            @Doc("The id of the topic that a user has confirmed. If it is present, a topic that was created since"
+                    + " is not trimmed.")
+            @Nullable
+            String id) {
+
+        /** A request for whichever topic has this name. */
+        public Request(String name, List<Integer> partitions, OffsetSpec to, boolean dryRun) {
+            this(name, partitions, to, dryRun, null);
+        }
+    }
 
     @Doc("The changed start offsets.")
     public record Reply(
@@ -29,7 +40,9 @@ public final class TopicTrim {
             @Doc("The topic's name.") String name,
 
             @Doc("The start offset of each partition, before and after.")
-            List<Trimmed> partitions)
+            List<Trimmed> partitions,
+
+            @Doc("The topic's id.") @Nullable String id)
             implements ChangeReport.WithKind {}
 
     @Doc("The start offset of one partition, before and after.")

@@ -4,6 +4,7 @@ import static io.takhin.daemon.admin.AdminSetup.TIMEOUT;
 import static io.takhin.daemon.admin.AdminSetup.error;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
@@ -25,6 +26,7 @@ import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
 import io.takhin.daemon.port.Records;
 import io.takhin.junit.process.FreePorts;
@@ -55,6 +57,40 @@ class AdminMethodsIT {
 
     private static TopicCreate.Request create(String name, int partitions, Map<String, String> configs, boolean ifNot) {
         return new TopicCreate.Request(name, partitions, 0, configs, ifNot, false);
+    }
+
+    @Test
+    void neitherDeletesNorTrimsATopicThatWasCreatedAfterTheConfirmedPlan() {
+        // Given
+        var client = admin.client;
+        var names = List.of("kept", "replaced", "new");
+        client.call(AdminMethods.TOPIC_CREATE, create("kept", 1, Map.of(), false), TIMEOUT);
+        client.call(AdminMethods.TOPIC_CREATE, create("replaced", 1, Map.of(), false), TIMEOUT);
+        var ids = client.call(AdminMethods.TOPIC_DELETE, new TopicDelete.Request(names, true, true), TIMEOUT)
+                .ids();
+        client.call(AdminMethods.TOPIC_DELETE, new TopicDelete.Request(List.of("replaced"), false, false), TIMEOUT);
+        client.call(AdminMethods.TOPIC_CREATE, create("replaced", 1, Map.of(), false), TIMEOUT);
+        client.call(AdminMethods.TOPIC_CREATE, create("new", 1, Map.of(), false), TIMEOUT);
+        var trim = new TopicTrim.Request("replaced", List.of(), OffsetSpec.END, false, ids.get("replaced"));
+
+        // When
+        var trimmed = assertThrows(TakhinException.class, () -> client.call(AdminMethods.TOPIC_TRIM, trim, TIMEOUT));
+        var deleted = client.call(AdminMethods.TOPIC_DELETE, new TopicDelete.Request(names, true, false, ids), TIMEOUT);
+
+        // Then
+        assertEquals(ErrorCode.REFUSED, trimmed.error().code());
+        assertEquals(
+                List.of("DELETED", "REFUSED", "REFUSED"),
+                deleted.topics().stream()
+                        .map(topic -> topic.error() == null
+                                ? topic.change().name()
+                                : topic.error().code().name())
+                        .toList());
+        assertEquals(
+                List.of("new", "replaced"),
+                client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(false), TIMEOUT).topics().stream()
+                        .map(TopicSummary::name)
+                        .toList());
     }
 
     @Test

@@ -7,10 +7,12 @@ import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDelete;
 import io.takhin.common.admin.topic.TopicSummary;
 import io.takhin.common.admin.topic.TopicTrim;
+import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
 import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.Offsets;
@@ -45,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * @param rules determine whether configs are equal
  */
 public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quotas quotas) {
+
+    /** An id that no topic has. */
+    private static final TopicId NO_TOPIC = new TopicId(0, 0);
 
     public TopicCreate.Reply create(TopicCreate.Request request, Call call) {
         if (request.partitions() < 0 || request.replicationFactor() < 0) {
@@ -231,6 +236,9 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
      */
     public TopicTrim.Reply trim(TopicTrim.Request request, Call call) {
         var topic = call.read(backend.topic(TopicSummaries.requireName(request.name()), call.left()));
+        if (request.id() != null && !request.id().equals(topic.id().toString())) {
+            throw new TakhinException(notConfirmed(topic.name()));
+        }
         // Resolves all offsets before trimming, so that the backup needs only one restore point for them, although
         // producers continue.
         var trims = TopicSummaries.partitions(topic, request.partitions()).stream()
@@ -240,7 +248,11 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                 trims.stream().map(wanted -> trim(topic, wanted, request, call)).toList();
         boolean changed = trimmed.stream().anyMatch(one -> one.before() != one.after());
         return new TopicTrim.Reply(
-                changed ? Change.CHANGED : Change.UNCHANGED, request.dryRun(), request.name(), trimmed);
+                changed ? Change.CHANGED : Change.UNCHANGED,
+                request.dryRun(),
+                request.name(),
+                trimmed,
+                topic.id().toString());
     }
 
     private TopicTrim.Trimmed trim(TopicState topic, TopicTrim.Trimmed wanted, TopicTrim.Request request, Call call) {
@@ -283,6 +295,8 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
         if (new HashSet<>(request.names()).size() < request.names().size()) {
             throw TakhinException.of(ErrorCode.USAGE, "a topic is specified twice");
         }
+        // An invalid id must be refused before the first deletion.
+        request.names().forEach(name -> confirmedId(request, name));
         if (!request.dryRun()) {
             int partitions = request.names().stream()
                     .flatMap(name -> backend.metadata().topic(name).stream())
@@ -304,7 +318,8 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                 .map(topic -> TopicSummaries.sizeBytes(
                         backend, topic, backend.sizesElsewhere().join()))
                 .orElse(0L);
-        return switch (call.outcome(backend.delete(name, call.options(request.dryRun())))) {
+        var confirmed = confirmedId(request, name);
+        return switch (call.outcome(backend.delete(name, confirmed, call.options(request.dryRun())))) {
             case Outcome.Done<TopicState>(var topic) ->
                 new TopicDelete.Deleted(
                         name,
@@ -312,14 +327,41 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
                         topic.partitionCount(),
                         sizeBytes,
                         null,
-                        request.dryRun() ? null : backupWarning("deletion", topic, -1));
+                        request.dryRun() ? null : backupWarning("deletion", topic, -1),
+                        topic.id().toString());
             case Outcome.Rejected<TopicState>(var rejection) -> {
-                boolean ignored = request.ifExists() && rejection.reason() == Rejection.Reason.UNKNOWN_TOPIC;
-                yield new TopicDelete.Deleted(
-                        name, Change.UNCHANGED, 0, 0, ignored ? null : Rejections.error(rejection));
+                var id = backend.metadata()
+                        .topic(name)
+                        .map(topic -> topic.id().toString())
+                        .orElse(null);
+                var error = Rejections.error(rejection);
+                if (rejection.reason() == Rejection.Reason.UNKNOWN_TOPIC && confirmed != null && id != null) {
+                    error = notConfirmed(name);
+                } else if (rejection.reason() == Rejection.Reason.UNKNOWN_TOPIC && request.ifExists()) {
+                    error = null;
+                }
+                yield new TopicDelete.Deleted(name, Change.UNCHANGED, 0, 0, error, null, id);
             }
             case Outcome.Unknown<TopicState>(var message) ->
                 new TopicDelete.Deleted(name, Change.UNCHANGED, 0, 0, Call.unknown(message, Applied.UNKNOWN));
         };
+    }
+
+    /** The id that a topic must have to be deleted; null for any id. */
+    private static @Nullable TopicId confirmedId(TopicDelete.Request request, String name) {
+        if (request.ids() == null) {
+            return null;
+        }
+        var id = request.ids().get(name);
+        try {
+            return id == null ? NO_TOPIC : TopicId.parse(id);
+        } catch (IllegalArgumentException e) {
+            throw TakhinException.of(ErrorCode.USAGE, "invalid id of topic " + name + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static AdminError notConfirmed(String topic) {
+        return AdminError.of(ErrorCode.REFUSED, "topic " + topic + " was created after this command had made its plan")
+                .withHint("run the command again to see what it would delete now");
     }
 }
