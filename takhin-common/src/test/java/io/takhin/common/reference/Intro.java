@@ -19,7 +19,8 @@ final class Intro {
         - `GET /v1` lists the methods.
         - `Takhin-Timeout-Ms: 5000` is the caller's timeout (default: 30 s). Just before it expires the server answers `deadline`, and
           `applied` says whether anything was changed: `no`, `yes` or `unknown`.
-        - A change is not begun if the client has already closed its side of the connection, as it has when a paused node resumes.
+        - A client that closes its side of the connection abandons its change. The node does not begin the change, and makes no further attempt at
+          a change of topics or security that still waits for a leader or a restore point.
         - Unknown members in a request are refused; new members may appear in replies at any time.
         - Lists, objects, numbers and booleans can be omitted from a request; they are then empty, 0 or false.
         - Requests need no authentication until permissions are enforced. From then on, requests over TCP need a token: `Authorization: Bearer TOKEN`.

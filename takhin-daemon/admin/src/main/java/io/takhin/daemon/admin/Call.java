@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /**
  * The deadline and the sender of one request. Handlers use it to wait for the backend.
@@ -23,19 +24,28 @@ import java.util.concurrent.TimeoutException;
  * @param deadlineNanos when the client stops waiting, by {@link System#nanoTime}
  * @param caller the sender
  * @param topics what the sender may do with topics that the request does not name
+ * @param clientGone whether the sender has closed its connection, see {@link ClientWatch}
  */
-public record Call(long deadlineNanos, Caller caller, TopicAccess topics) {
+public record Call(long deadlineNanos, Caller caller, TopicAccess topics, BooleanSupplier clientGone) {
+
+    /** How often a waiting handler looks at its connection. Nobody issues another command faster. */
+    private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final Caller NODE = new Caller("User:node", InetAddress.getLoopbackAddress(), true);
 
     /** A call of this node itself, which ends after {@code timeout}. */
     public static Call within(Duration timeout) {
-        return new Call(System.nanoTime() + timeout.toNanos(), NODE, TopicAccess.NONE);
+        return new Call(System.nanoTime() + timeout.toNanos(), NODE, TopicAccess.NONE, () -> false);
     }
 
     /** Returns a call with the same deadline and the given sender. */
     Call by(Permits sender) {
-        return new Call(deadlineNanos, sender.caller(), sender);
+        return new Call(deadlineNanos, sender.caller(), sender, clientGone);
+    }
+
+    /** Returns this call with a watch of its connection. */
+    Call watchedBy(ClientWatch watch) {
+        return new Call(deadlineNanos, caller, topics, watch::isGone);
     }
 
     /** The remaining time, at least zero. */
@@ -43,9 +53,9 @@ public record Call(long deadlineNanos, Caller caller, TopicAccess topics) {
         return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
     }
 
-    /** The options of a metadata change with the remaining time as timeout. */
+    /** The options of a change, which is abandoned at the deadline or when the sender closes its connection. */
     public ChangeOptions options(boolean dryRun) {
-        return new ChangeOptions(dryRun, left());
+        return new ChangeOptions(dryRun, left(), () -> left().isZero() || clientGone.getAsBoolean());
     }
 
     /** Waits for a read. After a timeout nothing was changed. */
@@ -95,7 +105,7 @@ public record Call(long deadlineNanos, Caller caller, TopicAccess topics) {
 
     private <T> Outcome<T> await(CompletableFuture<Outcome<T>> future, Applied applied) {
         try {
-            return future.get(left().toNanos(), TimeUnit.NANOSECONDS);
+            return watching(future);
         } catch (TimeoutException e) {
             return new Outcome.Unknown<>("timed out waiting for a reply");
         } catch (ExecutionException e) {
@@ -107,6 +117,21 @@ public record Call(long deadlineNanos, Caller caller, TopicAccess topics) {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new Outcome.Unknown<>("the daemon is shutting down");
+        }
+    }
+
+    /** Waits for the outcome also if the sender is gone, so that the audit log gets the outcome. */
+    private <T> T watching(CompletableFuture<T> future)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        while (true) {
+            try {
+                return future.get(Math.min(WATCH_NANOS, left().toNanos()), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                if (left().isZero()) {
+                    throw e;
+                }
+                var _ = clientGone.getAsBoolean();
+            }
         }
     }
 }

@@ -196,7 +196,7 @@ final class Dispatcher implements HttpHandler {
             }
             route.rule().check(permits, request);
             if (!reads) {
-                requireWaitingClient(exchange, route.method());
+                call = watched(call, exchange);
             }
             // Size estimates are kept by method name, not by path: clients can choose any number of paths.
             var method = route.method().name();
@@ -221,16 +221,14 @@ final class Dispatcher implements HttpHandler {
         }
     }
 
-    /**
-     * A request can wait in the socket of a paused node long after its client has timed out. Making the change then
-     * would undo the changes that the operator has made through other nodes in the meantime.
-     */
-    private static void requireWaitingClient(HttpExchange exchange, AdminMethod<?, ?> method) throws IOException {
-        if (exchange.isAbandoned()) {
-            LOG.atInfo().addKeyValue("method", method.name()).log("A request is dropped, because its client has gone");
+    /** Returns the call of a change with a watch of its client. Throws if the client has gone already. */
+    private static Call watched(Call call, HttpExchange exchange) {
+        var watch = new ClientWatch(exchange);
+        if (watch.isGone()) {
             throw TakhinException.of(ErrorCode.REFUSED, "the client has closed the connection")
                     .withHint("keep both directions open until the reply arrives");
         }
+        return call.watchedBy(watch);
     }
 
     /** Handles a request. Writes a failed change to the audit log if it may have been applied. */

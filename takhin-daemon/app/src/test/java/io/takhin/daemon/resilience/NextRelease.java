@@ -106,7 +106,7 @@ final class NextRelease {
                 """);
         change(
                 "io/takhin/daemon/cluster/topic/MetadataChanges.java",
-                "command(allocation, ChangeOptions.DEFAULT.timeout(), RaftGroupClient.UNKNOWN)",
+                "command(allocation, ChangeOptions.DEFAULT, RaftGroupClient.UNKNOWN)",
                 """
                 (groups.image().featureLevel() < NEXT
                         ? allocated(new MetadataCommand.AllocateProducerIds(count))
@@ -119,7 +119,7 @@ final class NextRelease {
                 "    public CompletableFuture<Outcome<ProducerIdBlock>> allocate(int count) {",
                 """
                 private CompletableFuture<Outcome<CommandReply>> allocated(MetadataCommand command) {
-                    return command(command, ChangeOptions.DEFAULT.timeout(), RaftGroupClient.UNKNOWN);
+                    return command(command, ChangeOptions.DEFAULT, RaftGroupClient.UNKNOWN);
                 }
                 public CompletableFuture<Outcome<ProducerIdBlock>> allocate(int count) {
                 """);

@@ -192,8 +192,7 @@ final class GuardedBackend extends ForwardingBackend {
         long startNanos = System.nanoTime();
         return flush.apply(request.get().within(waitMs))
                 .thenAccept(stored -> remember(request.get(), stored))
-                .thenCompose(_ -> change.apply(new ChangeOptions(
-                        false,
+                .thenCompose(_ -> change.apply(options.within(
                         options.timeout().minusNanos(Math.min(half.toNanos(), System.nanoTime() - startNanos)))));
     }
 

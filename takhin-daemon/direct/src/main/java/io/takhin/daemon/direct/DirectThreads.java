@@ -63,7 +63,10 @@ final class DirectThreads {
     /** Passes a change to the metadata worker. Answered within the timeout. */
     <T> CompletableFuture<Outcome<T>> change(MetadataChange<T> change, ChangeOptions options) {
         var pending = new PendingChange<>(change, options.dryRun());
-        if (changes.offer(pending)) {
+        var abandoned = options.refusal();
+        if (abandoned.isPresent()) {
+            pending.reject(abandoned.get());
+        } else if (changes.offer(pending)) {
             expire(pending.answer, pending::expire, options);
         } else {
             pending.reject(new Rejection(Rejection.Reason.OVERLOADED, "too many queued metadata changes; try again"));
@@ -73,6 +76,10 @@ final class DirectThreads {
 
     /** Passes a trim to the partition's append worker. Answered within the timeout. */
     CompletableFuture<Outcome<Long>> trim(DirectPartition partition, long beforeOffset, ChangeOptions options) {
+        var abandoned = options.refusal();
+        if (abandoned.isPresent()) {
+            return CompletableFuture.completedFuture(new Outcome.Rejected<>(abandoned.get()));
+        }
         var answer = workers.trim(partition, beforeOffset, options.dryRun());
         expire(
                 answer,

@@ -10,6 +10,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.LeaderReply;
 import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
@@ -70,17 +71,18 @@ public final class RaftGroupClient {
      * acknowledged one.
      */
     public CompletableFuture<Outcome<CommandReply>> command(ByteBuffer command, Duration timeout) {
-        return command(command, timeout, UNKNOWN);
+        return command(command, new ChangeOptions(false, timeout), UNKNOWN);
     }
 
     /**
      * Applies a command, and sends it again if a reply is lost. If the retry is refused, {@code refusedAgain} decides
-     * whether an earlier attempt had succeeded.
+     * whether an earlier attempt had succeeded. No attempt begins once the caller has abandoned the change.
      */
     public CompletableFuture<Outcome<CommandReply>> command(
-            ByteBuffer command, Duration timeout, RefusedAgain refusedAgain) {
-        long deadlineNanos = time.nanoTime() + timeout.toNanos();
-        return new CommandAttempts(() -> send(() -> attempt(command), deadlineNanos), deadlineNanos, refusedAgain, time)
+            ByteBuffer command, ChangeOptions how, RefusedAgain refusedAgain) {
+        long deadlineNanos = time.nanoTime() + how.timeout().toNanos();
+        return new CommandAttempts(
+                        () -> send(() -> attempt(command, how), deadlineNanos), deadlineNanos, refusedAgain, time)
                 .first(noLeader());
     }
 
@@ -107,7 +109,11 @@ public final class RaftGroupClient {
                         : CompletableFuture.completedFuture(outcome));
     }
 
-    private CompletableFuture<Outcome<byte[]>> attempt(ByteBuffer command) {
+    private CompletableFuture<Outcome<byte[]>> attempt(ByteBuffer command, ChangeOptions how) {
+        var abandoned = how.refusal();
+        if (abandoned.isPresent()) {
+            return CompletableFuture.completedFuture(new Outcome.Rejected<>(abandoned.get()));
+        }
         var term = group.replicaTerm();
         var forwarded = term.isPresent() ? List.of(order.stamp(term.getAsLong()), command) : List.of(command);
         return once(List.of(command), forwarded).thenApply(outcome -> {

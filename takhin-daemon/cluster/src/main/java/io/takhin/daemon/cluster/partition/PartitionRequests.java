@@ -203,8 +203,7 @@ public final class PartitionRequests {
     public CompletableFuture<Outcome<Long>> trim(PartitionId id, long beforeOffset, ChangeOptions how) {
         return beforeOffset == -1
                 ? trimOnce(id, beforeOffset, how)
-                : acrossHandovers(
-                        id, how.timeout(), left -> trimOnce(id, beforeOffset, new ChangeOptions(how.dryRun(), left)));
+                : acrossHandovers(id, how.timeout(), left -> trimOnce(id, beforeOffset, how.within(left)));
     }
 
     /**
@@ -240,6 +239,10 @@ public final class PartitionRequests {
     }
 
     private CompletableFuture<Outcome<Long>> trimOnce(PartitionId id, long beforeOffset, ChangeOptions how) {
+        var abandoned = how.refusal();
+        if (abandoned.isPresent()) {
+            return refused(abandoned.get());
+        }
         return at(
                 id,
                 () -> new PartitionQuery.Trim(
@@ -274,7 +277,7 @@ public final class PartitionRequests {
         var command = new DataCommand.Trim(id.topicId(), id.partition(), beforeOffset);
         return open.group()
                 .client()
-                .command(DataGroup.toBytes(command), how.timeout())
+                .command(DataGroup.toBytes(command), how, RaftGroupClient.UNKNOWN)
                 .thenCompose(outcome -> outcome instanceof Outcome.Done<CommandReply>(var reply)
                         ? open.group()
                                 .states()

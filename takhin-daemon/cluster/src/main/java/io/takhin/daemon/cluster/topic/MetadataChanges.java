@@ -81,7 +81,7 @@ public record MetadataChanges(RaftGroups groups) {
         }
         return within(
                 how.timeout(),
-                command(command, how.timeout(), RaftGroupClient.UNKNOWN)
+                command(command, how, RaftGroupClient.UNKNOWN)
                         .thenApply(outcome -> outcome.map(_ -> result.apply(groups.image()))));
     }
 
@@ -89,7 +89,7 @@ public record MetadataChanges(RaftGroups groups) {
         var allocation = new MetadataCommand.AllocateProducerIds(count);
         return within(
                 ChangeOptions.DEFAULT.timeout(),
-                command(allocation, ChangeOptions.DEFAULT.timeout(), RaftGroupClient.UNKNOWN)
+                command(allocation, ChangeOptions.DEFAULT, RaftGroupClient.UNKNOWN)
                         .thenApply(outcome -> outcome.map(reply -> new ProducerIdBlock(reply.value(), count))));
     }
 
@@ -109,10 +109,10 @@ public record MetadataChanges(RaftGroups groups) {
 
     /** Proposes a command; completes when this node has applied it as well. */
     CompletableFuture<Outcome<CommandReply>> command(
-            MetadataCommand command, Duration timeout, RaftGroupClient.RefusedAgain refusedAgain) {
+            MetadataCommand command, ChangeOptions how, RaftGroupClient.RefusedAgain refusedAgain) {
         return groups.metadata()
                 .client()
-                .command(MetadataGroup.toBytes(command), timeout, refusedAgain)
+                .command(MetadataGroup.toBytes(command), how, refusedAgain)
                 .thenCompose(whenDone(reply -> applied(reply).thenApply(_ -> Outcome.done(reply))));
     }
 

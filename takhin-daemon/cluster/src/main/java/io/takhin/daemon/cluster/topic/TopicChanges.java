@@ -253,7 +253,7 @@ public final class TopicChanges {
 
     /** Deletes a mirrored topic. There is no dry run. */
     public CompletableFuture<Outcome<Boolean>> deleteCopy(MirrorChange.DeleteCopy delete, ChangeOptions how) {
-        var deleted = metadata.command(new MetadataCommand.ChangeMirror(delete), how.timeout(), RaftGroupClient.UNKNOWN)
+        var deleted = metadata.command(new MetadataCommand.ChangeMirror(delete), how, RaftGroupClient.UNKNOWN)
                 .thenCompose(whenDone(this::dropped));
         return metadata.within(how.timeout(), deleted).thenApply(outcome -> outcome.map(_ -> true));
     }
@@ -272,7 +272,7 @@ public final class TopicChanges {
                             image.existing(name, id).map(topic -> new MetadataCommand.DeleteTopic(topic.id())),
                             command -> metadata.command(
                                             command,
-                                            how.timeout(),
+                                            how,
                                             (reply, refusal) -> CompletableFuture.completedFuture(
                                                     refusal.reason() == Reason.UNKNOWN_TOPIC
                                                             ? deleted(image.topic(name), reply)
@@ -321,7 +321,7 @@ public final class TopicChanges {
                         .thenCompose(whenDone(command -> how.dryRun()
                                 ? CompletableFuture.completedFuture(metadata.dryRun(command)
                                         .map(after -> result.apply(after).orElseThrow()))
-                                : metadata.command(command, how.timeout(), refusedAgain)
+                                : metadata.command(command, how, refusedAgain)
                                         .thenCompose(whenDone(reply -> placed(reply, how))))));
     }
 

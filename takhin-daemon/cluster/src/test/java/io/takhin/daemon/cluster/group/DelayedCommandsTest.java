@@ -10,6 +10,7 @@ import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.ProposalReply;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.CommandReply;
+import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.peer.PeerIdentity;
@@ -54,6 +55,37 @@ class DelayedCommandsTest {
         assertEquals(COMMANDS, cluster.log.stream().distinct().count(), "seed " + SEED);
     }
 
+    @Test
+    void noAttemptBeginsAfterItsCallerHasAbandonedTheCommand() {
+        // Given
+        var random = new Random(SEED);
+        var acknowledged = new ArrayList<Integer>();
+        var refused = new ArrayList<Integer>();
+        try (var peers = new Peers(cluster, NodeTime.SYSTEM)) {
+            var client = new RaftGroupClient(cluster, _ -> CompletableFuture.failedFuture(new AssertionError()), peers);
+
+            // When: each caller leaves after a random number of attempts
+            for (int i = 0; i < COMMANDS; i++) {
+                int leavesAt = cluster.attempts + random.nextInt(3);
+                var how = new ChangeOptions(false, Duration.ofSeconds(30), () -> cluster.attempts >= leavesAt);
+                var outcome = client.command(ByteBuffer.allocate(4).putInt(0, i), how, RaftGroupClient.UNKNOWN)
+                        .join();
+                assertTrue(cluster.attempts <= leavesAt, "seed " + SEED + ", command " + i);
+                if (outcome instanceof Outcome.Done<?>) {
+                    acknowledged.add(i);
+                } else if (outcome instanceof Outcome.Rejected<?>) {
+                    refused.add(i);
+                }
+            }
+        }
+
+        // Then
+        assertTrue(acknowledged.size() + refused.size() < COMMANDS, "seed " + SEED + " has no unknown outcome");
+        assertTrue(cluster.log.containsAll(acknowledged), "seed " + SEED);
+        assertEquals(List.of(), refused.stream().filter(cluster.log::contains).toList(), "seed " + SEED);
+        assertEquals(cluster.log.stream().sorted().toList(), cluster.log, "seed " + SEED);
+    }
+
     /** Two possible leaders and the network to them. The client's attempts do not overlap, so it needs no lock. */
     private static final class Cluster implements LeaderAccess, PeerMessenger {
 
@@ -65,6 +97,7 @@ class DelayedCommandsTest {
         private final List<Integer> log = new ArrayList<>();
         private long term = 1;
         private int lateDeliveries;
+        private int attempts;
 
         private int leader() {
             return (int) (term % 2);
@@ -72,6 +105,7 @@ class DelayedCommandsTest {
 
         @Override
         public CompletableFuture<byte[]> send(RaftMember peer, PeerMessage message) {
+            attempts++;
             if (random.nextInt(3) == 0) {
                 delayed.add(new Delayed(peer.id(), message.content()));
                 term += random.nextInt(3);
