@@ -220,6 +220,8 @@ class HostileEntriesIT {
     }
 
     private void assertServes(RaftCluster cluster, PartitionId good) throws Exception {
+        // A follower opens a new partition only after the creation was acknowledged.
+        var _ = cluster.leader(good);
         for (var node : cluster.nodes().values()) {
             Records.done(node.append(good, Records.durable(Records.batch("value"))));
             written.add(written.size() + "=value");
