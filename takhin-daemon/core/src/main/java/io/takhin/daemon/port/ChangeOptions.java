@@ -31,7 +31,7 @@ public record ChangeOptions(boolean dryRun, Duration timeout, BooleanSupplier ab
     /** Why the change must not be attempted any more; empty while its caller waits. */
     public Optional<Rejection> refusal() {
         return abandoned.getAsBoolean()
-                ? Optional.of(new Rejection(Rejection.Reason.INVALID_REQUEST, "the client has stopped waiting"))
+                ? Optional.of(new Rejection(Rejection.Reason.INVALID_REQUEST, "the request was abandoned"))
                 : Optional.empty();
     }
 }

@@ -16,6 +16,7 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.Decision;
 import io.takhin.daemon.core.metadata.MetadataCommand;
@@ -297,23 +298,41 @@ final class MirrorHandlers implements MirrorAdmin {
             return new MirrorReply(Change.DELETED, true, mirror.name(), List.of());
         }
         if (request.deleteTopics()) {
-            // Pauses the mirror first, so that it does not create the deleted topics again.
-            change(new MirrorChange.Alter(MirrorAlter.Request.pausing(mirror.name(), true, false)), false, timeout);
-            for (var topic : backend.metadata().topicsOf(mirror)) {
-                try {
-                    MirrorPorts.done(backend.delete(topic.name(), topic.id(), new ChangeOptions(false, timeout)));
-                } catch (IOException e) {
-                    throw new TakhinException(
-                            AdminError.of(
-                                            ErrorCode.PARTIAL,
-                                            "the mirror is paused, but topic " + topic.name() + " was not deleted: "
-                                                    + e.getMessage())
-                                    .withApplied(Applied.YES),
-                            e);
-                }
-            }
+            deleteWithTopics(mirror, timeout);
+        } else {
+            change(new MirrorChange.Delete(mirror.name()), request.dryRun(), timeout);
         }
-        change(new MirrorChange.Delete(mirror.name()), request.dryRun(), timeout);
         return new MirrorReply(Change.DELETED, request.dryRun(), mirror.name(), List.of());
+    }
+
+    private void deleteWithTopics(Mirror mirror, Duration timeout) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        // Pauses the mirror first, so that it does not create the deleted topics again.
+        change(new MirrorChange.Alter(MirrorAlter.Request.pausing(mirror.name(), true, false)), false, timeout);
+        var step = "";
+        try {
+            for (var topic : backend.metadata().topicsOf(mirror)) {
+                step = "the deletion of topic " + topic.name();
+                // A deletion can wait long for a restore point, and an operator may promote the topic meanwhile.
+                var how = new ChangeOptions(
+                        false,
+                        timeout,
+                        () -> System.nanoTime() - deadlineNanos > 0 || !isPausedCopy(mirror.name(), topic.id()));
+                MirrorPorts.done(backend.delete(topic.name(), topic.id(), how));
+            }
+            step = "the deletion of the mirror";
+            MirrorPorts.done(
+                    backend.changeMirror(new MirrorChange.Delete(mirror.name()), new ChangeOptions(false, timeout)));
+        } catch (IOException e) {
+            var message = "the mirror was paused and some of its topics may be deleted, but " + step
+                    + " did not complete: " + e.getMessage();
+            throw new TakhinException(AdminError.of(ErrorCode.PARTIAL, message).withApplied(Applied.YES), e);
+        }
+    }
+
+    private boolean isPausedCopy(String mirror, TopicId id) {
+        var image = backend.metadata();
+        return image.control().mirror(mirror).filter(Mirror::paused).isPresent()
+                && image.topic(id).filter(topic -> topic.isMirroredBy(mirror)).isPresent();
     }
 }
