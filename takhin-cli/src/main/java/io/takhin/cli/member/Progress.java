@@ -50,7 +50,10 @@ final class Progress {
             return clients.call(invocation, method, request);
         } finally {
             done.countDown();
-            watcher.join(Duration.ofMillis(100));
+            // After Ctrl-C, a wait would replace the error of the call, which says whether the change may continue.
+            if (!Thread.currentThread().isInterrupted()) {
+                watcher.join(Duration.ofMillis(100));
+            }
         }
     }
 

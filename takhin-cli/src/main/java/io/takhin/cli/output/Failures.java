@@ -40,9 +40,9 @@ public final class Failures {
         ofAll(errors);
         var failed = errors.stream().filter(Objects::nonNull).toList();
         if (!failed.isEmpty()) {
-            var message = failed.size() + " of " + items + " failed; first error: "
-                    + failed.getFirst().message();
             boolean unknown = failed.stream().anyMatch(error -> error.applied() == Applied.UNKNOWN);
+            var message = failed.size() + " of " + items + (unknown ? " may have failed" : " failed")
+                    + "; first error: " + failed.getFirst().message();
             throw new TakhinException(AdminError.of(ErrorCode.PARTIAL, message)
                     .withApplied(changed ? Applied.YES : unknown ? Applied.UNKNOWN : Applied.NO));
         }

@@ -20,6 +20,7 @@ import io.takhin.common.admin.member.NodeRemove;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -262,6 +263,23 @@ class MemberCommandsTest {
         assertEquals(
                 0,
                 client.requests().stream().filter(MemberCommandsTest::removes).count());
+    }
+
+    @Test
+    void saysThatAnInterruptedChangeMayStillBeCompleted() {
+        // Given
+        var cli = new CliRun(new FakeAdminClient().answering(AdminMethods.NODE_ADD, _ -> {
+            Thread.currentThread().interrupt();
+            throw new TakhinException(
+                    AdminError.of(ErrorCode.INTERNAL, "closed").withApplied(Applied.UNKNOWN));
+        }));
+
+        // When
+        var code = cli.run("add-voter", "4", "db4:7000");
+
+        // Then
+        assertEquals(ExitCode.INTERRUPTED, code);
+        assertEquals("warning: interrupted, but the change may have been made, or may still be completed\n", cli.err());
     }
 
     @Test

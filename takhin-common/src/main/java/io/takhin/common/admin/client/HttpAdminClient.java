@@ -10,6 +10,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
+import io.takhin.common.json.RecordShape;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class HttpAdminClient implements AdminClient {
         long backoffMs = BACKOFF_FIRST_MS;
         while (true) {
             try {
-                return attempt(method, body, deadline);
+                return attempt(method, request, body, deadline);
             } catch (TakhinException e) {
                 boolean later = e.error().retryable()
                         && e.error().applied() == Applied.NO
@@ -72,7 +73,7 @@ public final class HttpAdminClient implements AdminClient {
     /**
      * A round over the endpoints. A read tries the next endpoint after any failure; a change only if it was never sent.
      */
-    private <R extends Record> R attempt(AdminMethod<?, R> method, byte[] body, Deadline deadline) {
+    private <R extends Record> R attempt(AdminMethod<?, R> method, Record request, byte[] body, Deadline deadline) {
         boolean read = method.kind() == AdminMethod.Kind.READ;
         var round = connector.round(deadline);
         var connection = reusable();
@@ -95,7 +96,8 @@ public final class HttpAdminClient implements AdminClient {
                 if (!read
                         || Failures.late(e, deadline)
                         || Thread.currentThread().isInterrupted()) {
-                    throw Failures.whileWaiting(connection.endpoint(), method.name(), read, deadline, e);
+                    boolean harmless = read || Boolean.TRUE.equals(RecordShape.member(request, "dryRun"));
+                    throw Failures.whileWaiting(connection.endpoint(), method.name(), harmless, deadline, e);
                 }
                 round.failed(connection.endpoint(), e);
             } finally {
