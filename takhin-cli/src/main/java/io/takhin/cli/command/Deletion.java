@@ -4,6 +4,8 @@ import io.takhin.cli.output.Failures;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
 import io.takhin.common.error.AdminError;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +34,7 @@ public record Deletion<R extends Record>(
      * Sends a dry run first and asks for confirmation, unless {@code --yes} or {@code --dry-run} is given; then deletes
      * and prints.
      *
-     * @throws io.takhin.common.error.TakhinException with the first error if all items failed, with PARTIAL if some did
+     * @throws TakhinException with the first error if all items failed, with PARTIAL if some did
      */
     public void run(Invocation invocation, boolean dryRun) throws IOException, InterruptedException {
         var reply = dryRun || invocation.globals().yes() ? request.apply(dryRun) : confirmed.apply(confirm(invocation));
@@ -40,6 +42,24 @@ public record Deletion<R extends Record>(
         var outcomes = errors.apply(reply);
         boolean deleted = !dryRun && question.apply(reply).isPresent();
         Failures.ofSome(outcomes, Text.count(outcomes.size(), item), deleted);
+    }
+
+    /**
+     * Keeps a command within its confirmed question, which can stay open for hours while others change the cluster.
+     *
+     * @param shown what the question has listed
+     * @param now what a dry run lists after the answer
+     * @throws TakhinException with REFUSED if the command would now do more
+     */
+    public static void requireShown(List<String> shown, List<String> now) {
+        var more = now.stream().filter(item -> !shown.contains(item)).toList();
+        if (!more.isEmpty()) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            "nothing was changed, because the plan has grown since the question: "
+                                    + String.join(", ", more))
+                    .withHint("run the command again to see the new plan");
+        }
     }
 
     private R confirm(Invocation invocation) throws InterruptedException {

@@ -50,7 +50,10 @@ public record ConsumerGroupDeleteCommand(Clients clients) implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         new Deletion<>(
                         dryRun -> call(invocation, dryRun),
-                        _ -> call(invocation, false),
+                        plan -> {
+                            Deletion.requireShown(deleted(plan), deleted(call(invocation, true)));
+                            return call(invocation, false);
+                        },
                         reply -> reply.groups().stream().map(Deleted::error).toList(),
                         ConsumerGroupDeleteCommand::question,
                         VIEW,

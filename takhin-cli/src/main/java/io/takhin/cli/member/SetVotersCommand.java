@@ -4,6 +4,7 @@ import io.takhin.cli.command.Argument;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
 import io.takhin.cli.command.Completes;
+import io.takhin.cli.command.Deletion;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
@@ -56,11 +57,11 @@ public record SetVotersCommand(Clients clients) implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         boolean dryRun = invocation.get(DryRun.OPTION);
         if (!dryRun && !invocation.globals().yes()) {
-            var plan = clients.call(
-                    invocation, AdminMethods.NODE_SET_VOTERS, new NodeSetVoters.Request(invocation.get(IDS), true));
+            var plan = plan(invocation);
             plan.steps().forEach(invocation::note);
             if (plan.changed()) {
                 invocation.confirm("Take these steps?");
+                Deletion.requireShown(plan.steps(), plan(invocation).steps());
             }
         }
         var request = new NodeSetVoters.Request(invocation.get(IDS), dryRun);
@@ -69,5 +70,10 @@ public record SetVotersCommand(Clients clients) implements Command {
                         + " list";
         invocation.print(
                 ChangeView.VIEW, Progress.call(clients, invocation, AdminMethods.NODE_SET_VOTERS, request, condition));
+    }
+
+    private MembershipReply plan(Invocation invocation) {
+        return clients.call(
+                invocation, AdminMethods.NODE_SET_VOTERS, new NodeSetVoters.Request(invocation.get(IDS), true));
     }
 }

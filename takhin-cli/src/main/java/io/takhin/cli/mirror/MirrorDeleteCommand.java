@@ -2,6 +2,7 @@ package io.takhin.cli.mirror;
 
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.Command;
+import io.takhin.cli.command.Deletion;
 import io.takhin.cli.command.Description;
 import io.takhin.cli.command.DryRun;
 import io.takhin.cli.command.ExitCode;
@@ -11,7 +12,9 @@ import io.takhin.cli.output.Text;
 import io.takhin.common.admin.mirror.MirrorDelete;
 import io.takhin.common.admin.mirror.MirrorMethods;
 import io.takhin.common.admin.mirror.MirrorReply;
+import io.takhin.common.admin.mirror.MirrorStatus;
 import java.io.IOException;
+import java.util.List;
 
 /** {@code mirror delete}. */
 public record MirrorDeleteCommand(Clients clients) implements Command {
@@ -37,10 +40,12 @@ public record MirrorDeleteCommand(Clients clients) implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         var name = invocation.get(MirrorOptions.MIRROR);
         if (invocation.get(DELETE_TOPICS) && !invocation.get(DryRun.OPTION)) {
-            invocation.confirm("Delete mirror " + name + " and "
-                    + Text.count(
-                            MirrorOptions.status(clients, invocation).topics().size(), "topic")
+            var shown = topics(invocation);
+            invocation.confirm("Delete mirror " + name + " and " + Text.count(shown.size(), "topic")
                     + ", with the offsets of consumer groups? This can't be undone.");
+            if (!invocation.globals().yes()) {
+                Deletion.requireShown(shown, topics(invocation));
+            }
         }
         invocation.print(
                 MirrorOptions.CHANGED,
@@ -48,5 +53,11 @@ public record MirrorDeleteCommand(Clients clients) implements Command {
                         invocation,
                         MirrorMethods.DELETE,
                         new MirrorDelete.Request(name, invocation.get(DELETE_TOPICS), invocation.get(DryRun.OPTION))));
+    }
+
+    private List<String> topics(Invocation invocation) {
+        return MirrorOptions.status(clients, invocation).topics().stream()
+                .map(MirrorStatus.Topic::name)
+                .toList();
     }
 }

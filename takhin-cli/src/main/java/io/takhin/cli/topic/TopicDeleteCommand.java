@@ -34,13 +34,8 @@ public record TopicDeleteCommand(Clients clients) implements Command {
             Argument.many("TOPIC", "the topics' names", 1, Completes.TOPIC, Values::topic);
     private static final Option<Boolean> IF_EXISTS = Option.flag("--if-exists", "ignore topics that do not exist");
 
-    private static final View<TopicDelete.Reply> VIEW = new View<>(
-            TopicDelete.Reply::topics,
-            reply -> reply.topics().stream()
-                    .filter(topic -> topic.change() == Change.DELETED)
-                    .map(Deleted::name)
-                    .toList(),
-            TopicDeleteCommand::layout);
+    private static final View<TopicDelete.Reply> VIEW =
+            new View<>(TopicDelete.Reply::topics, TopicDeleteCommand::deleted, TopicDeleteCommand::layout);
 
     @Override
     public Description description() {
@@ -60,12 +55,22 @@ public record TopicDeleteCommand(Clients clients) implements Command {
     public void run(Invocation invocation) throws IOException, InterruptedException {
         new Deletion<>(
                         dryRun -> call(invocation, dryRun, null),
-                        plan -> call(invocation, false, plan.ids()),
+                        plan -> {
+                            Deletion.requireShown(deleted(plan), deleted(call(invocation, true, null)));
+                            return call(invocation, false, plan.ids());
+                        },
                         reply -> reply.topics().stream().map(Deleted::error).toList(),
                         TopicDeleteCommand::question,
                         VIEW,
                         "topic")
                 .run(invocation, invocation.get(DryRun.OPTION));
+    }
+
+    private static List<String> deleted(TopicDelete.Reply reply) {
+        return reply.topics().stream()
+                .filter(topic -> topic.change() == Change.DELETED)
+                .map(Deleted::name)
+                .toList();
     }
 
     private static Optional<String> question(TopicDelete.Reply plan) {

@@ -10,6 +10,7 @@ import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.cli.fake.Replies;
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.topic.TopicDelete;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
@@ -108,7 +109,7 @@ class ExitCodeTest {
         // Then
         assertEquals(expected, code.code());
         assertTrue(cli.err().startsWith("Delete topic orders (12 partitions, 1.5 GiB)? This can't be undone. [y/N] "));
-        assertEquals(expected == 0 ? 2 : 1, client.requests().size());
+        assertEquals(expected == 0, !((TopicDelete.Request) client.requests().getLast()).dryRun());
     }
 
     @Test
