@@ -42,6 +42,9 @@ final class Commits {
     private long acknowledged;
     private boolean ended;
 
+    /** Whether a revocation has discarded an acknowledgement since the last assignment or commit. */
+    private boolean discarded;
+
     private Commits(boolean manual) {
         this.manual = manual;
     }
@@ -113,6 +116,8 @@ final class Commits {
             var position = pending.remove();
             if (position.revocations() == revocations(position.partition())) {
                 ready.put(position.partition(), position.next());
+            } else {
+                discarded = true;
             }
             acknowledged--;
         }
@@ -135,6 +140,7 @@ final class Commits {
         }
         try {
             consumer.commitSync(offsets, timeout);
+            resumed();
         } catch (TimeoutException | InterruptException e) {
             keep(offsets);
             throw e;
@@ -160,7 +166,12 @@ final class Commits {
      */
     synchronized void revoked(Collection<TopicPartition> partitions) {
         partitions.forEach(partition -> revocations.merge(partition, 1, Integer::sum));
-        ready.keySet().removeAll(partitions);
+        discarded |= ready.keySet().removeAll(partitions);
+    }
+
+    /** Notes that the member takes part in its group again: it has received an assignment, or has committed. */
+    synchronized void resumed() {
+        discarded = false;
     }
 
     /** Whether offsets are still to be committed, or records wait for an acknowledgement that can arrive. */
@@ -168,9 +179,9 @@ final class Commits {
         return !ready.isEmpty() || (manual && !ended && !pending.isEmpty());
     }
 
-    /** Whether offsets are to be committed. */
-    synchronized boolean hasReady() {
-        return !ready.isEmpty();
+    /** Whether the last acknowledged records lack a confirmed commit. */
+    synchronized boolean hasUnconfirmed() {
+        return discarded || !ready.isEmpty();
     }
 
     /** Whether no more records should be read for now. */

@@ -82,6 +82,7 @@ public final class ConsumerGroupConsumption {
             ConsumerGroupRequest request,
             TimeLimit limit,
             RecordOutput output,
+            Commits commits,
             RecreatedTopics recreated) {
         this.recreated = recreated;
         this.request = request;
@@ -92,7 +93,7 @@ public final class ConsumerGroupConsumption {
         this.gaps = new OffsetGaps(deleted);
         this.pipe = OutputPipe.of(invocation.console()).orElse(null);
         this.clock = invocation.console().nanoTime();
-        this.commits = request.manual() ? Commits.manual(invocation.console().in()) : Commits.automatic();
+        this.commits = commits;
     }
 
     /**
@@ -113,11 +114,13 @@ public final class ConsumerGroupConsumption {
         try (var consumer = new KafkaConsumer<>(
                 KafkaClients.consumerConfigs(request), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             var window = OutputPipe.of(invocation.console()).map(PipeWindow::new);
+            var commits = request.manual() ? Commits.manual(invocation.console().in()) : Commits.automatic();
 
-            try (Closeable _ = () -> leave(consumer, limit);
+            try (Closeable _ = () -> warnIfUnconfirmed(invocation, request, commits);
+                    Closeable _ = () -> leave(consumer, limit);
                     var output = new RecordOutput(writer, invocation, window.orElse(null))) {
 
-                var member = new ConsumerGroupConsumption(invocation, request, limit, output, recreated);
+                var member = new ConsumerGroupConsumption(invocation, request, limit, output, commits, recreated);
                 try {
                     limit.enforce(() -> member.consume(consumer));
                 } finally {
@@ -160,7 +163,7 @@ public final class ConsumerGroupConsumption {
                 try {
                     commit(consumer);
                 } finally {
-                    release(revoked);
+                    commits.revoked(revoked);
                 }
             }
 
@@ -168,12 +171,13 @@ public final class ConsumerGroupConsumption {
             public void onPartitionsLost(Collection<TopicPartition> lost) {
                 joined = false;
                 cutOutput();
-                release(lost); // without a commit: other members may have committed later offsets
+                commits.revoked(lost); // without a commit: other members may have committed later offsets
             }
 
             @Override
             public void onPartitionsAssigned(Collection<TopicPartition> assigned) {
                 joined = true;
+                commits.resumed();
                 positions.assigned(assigned);
                 consumer.pause(assigned);
                 if (request.fromEnd()) {
@@ -217,12 +221,12 @@ public final class ConsumerGroupConsumption {
         commits.commit(consumer, leaving ? limit.forLeaving(LAST_COMMIT_TIMEOUT) : KafkaClients.CALL_TIMEOUT);
     }
 
-    private void release(Collection<TopicPartition> partitions) {
-        if (leaving && commits.hasReady()) {
+    /** Also covers a member that has lost its partitions before it leaves, in a rebalance that did not complete. */
+    private static void warnIfUnconfirmed(Invocation invocation, ConsumerGroupRequest request, Commits commits) {
+        if (commits.hasUnconfirmed()) {
             invocation.warn("the last commit was not confirmed, so consumer group " + request.group()
                     + " may get some records again");
         }
-        commits.revoked(partitions);
     }
 
     /** Warns if the run ends before the requested count or end offsets are reached. */

@@ -80,6 +80,25 @@ class CommitsTest {
     }
 
     @Test
+    void reportsAnAcknowledgementThatARevocationHasDiscardedUntilTheMemberResumes() {
+        for (boolean acknowledgedFirst : List.of(true, false)) {
+            // Given
+            var commits = Commits.automatic();
+            commits.written(REVOKED, 7, Optional.empty(), 10);
+            commits.flushed(acknowledgedFirst ? 0 : 10);
+
+            // When
+            commits.revoked(List.of(REVOKED));
+            commits.flushed(0);
+
+            // Then
+            assertTrue(commits.hasUnconfirmed());
+            commits.resumed();
+            assertFalse(commits.hasUnconfirmed());
+        }
+    }
+
+    @Test
     void repeatsACommitThatWasInterrupted() {
         // Given
         var commits = Commits.automatic();
