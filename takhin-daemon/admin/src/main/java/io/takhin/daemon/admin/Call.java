@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
  */
 public record Call(long deadlineNanos, Caller caller, TopicAccess topics, BooleanSupplier clientGone) {
 
-    /** How often a waiting handler looks at its connection. Nobody issues another command faster. */
+    /** How often a waiting handler checks its connection; less than an operator needs to issue the next command. */
     private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final Caller NODE = new Caller("User:node", InetAddress.getLoopbackAddress(), true);
@@ -130,6 +130,7 @@ public record Call(long deadlineNanos, Caller caller, TopicAccess topics, Boolea
                 if (left().isZero()) {
                     throw e;
                 }
+                // Only this thread can read the connection; the backend's threads see the result of this check.
                 var _ = clientGone.getAsBoolean();
             }
         }
