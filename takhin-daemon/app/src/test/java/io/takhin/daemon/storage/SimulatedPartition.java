@@ -117,7 +117,7 @@ final class SimulatedPartition {
     }
 
     private boolean hasForeignBatches() {
-        return faults.contains(FileFaults.Kind.SWAPPED) || faults.contains(FileFaults.Kind.OUTDATED);
+        return faults.contains(FileFaults.Kind.SWAPPED) || faults.contains(FileFaults.Kind.OUTDATED) || faults.contains(FileFaults.Kind.MISDIRECTED);
     }
 
     private boolean mayHaveGaps() {
@@ -135,7 +135,7 @@ final class SimulatedPartition {
     }
 
     private boolean mayFail() {
-        return node.disk.isFull() || ((reported || rebuilding) && isDamaged());
+        return node.disk.isFull() || node.disk.hasFailed() || ((reported || rebuilding) && isDamaged());
     }
 
     private boolean hasFailedCommit() {
@@ -148,15 +148,15 @@ final class SimulatedPartition {
 
     void failed(Exception failure) {
         node.trace.add("failure " + failure);
-        boolean wasFull = hasFailedCommit() && OfflineCause.of(failure) == OfflineCause.DISK_FULL;
-        if (!(failure instanceof IOException && (wasFull || mayFail()))) {
+        boolean hasFailedBefore = hasFailedCommit() && OfflineCause.of(failure) != OfflineCause.DAMAGED;
+        if (!(failure instanceof IOException && (hasFailedBefore || mayFail()))) {
             throw new AssertionError("failure without damage: " + failure, failure);
         }
         behind = true;
     }
 
     void compactionFailed(String problem) {
-        assertFalse(faults.isEmpty(), problem);
+        assertTrue(!faults.isEmpty() || node.disk.hasFailed() || hasFailedCommit(), problem);
     }
 
     /** Called when the node has stopped. */
@@ -288,8 +288,10 @@ final class SimulatedPartition {
         behind = false;
     }
 
-    /** Repairs or salvages a damaged replica. Only a full disk may prevent that. */
-    void rebuild() throws IOException {
+    /** Repairs or salvages a damaged replica. Only a full disk or a failed sync may prevent that. */
+ void rebuild() throws IOException {
+ // A read error would be new damage, which the dry run of a salvage has not seen.
+ node.disk.resumeReads();
         rebuilding = true;
         behind = true;
         try {
@@ -299,7 +301,7 @@ final class SimulatedPartition {
                 repair();
             }
         } catch (IOException e) {
-            if (!node.disk.isFull()) {
+            if (!node.disk.isFull() && !node.disk.hasFailed()) {
                 throw new AssertionError("a rebuild has failed: " + e, e);
             }
             behind = true;
@@ -370,6 +372,10 @@ final class SimulatedPartition {
             checkOffsets();
         }
         if (!isSalvaging() && !(behind && node.standalone)) {
+            if (behind) {
+                // If an error has kept the log from opening at the start, it learns its start offset only now.
+                var _ = log().sizeBytes();
+            }
             oracle().check();
         }
     }

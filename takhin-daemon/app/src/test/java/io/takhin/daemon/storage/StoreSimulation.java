@@ -1,5 +1,8 @@
 package io.takhin.daemon.storage;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +34,8 @@ final class StoreSimulation {
     private final List<TopicState> topics = new ArrayList<>();
     private final Map<PartitionId, SimulatedPartition> partitions = new LinkedHashMap<>();
     private final FileFaults faults;
-    private int faultsLeft;
+    private final boolean damagesLogs;
+ private int faultsLeft;
     private boolean running;
 
     /** What can happen to a running node, and how often. */
@@ -69,7 +73,8 @@ final class StoreSimulation {
         node = new SimulatedNode(seed);
         random = node.random;
         // The synced offsets are what reveals damage to the logs of a standalone node, so only one of both has faults.
-        faults = new FileFaults(node.standalone && node.oneIn(8) ? node.meta : node.logs, random);
+        damagesLogs = !(node.standalone && node.oneIn(8));
+ faults = new FileFaults(damagesLogs ? node.logs : node.meta, random);
         faultsLeft = random.nextInt(5) * random.nextInt(1, 4);
         for (int number = node.oneIn(3) ? 0 : 1; number < 2; number++) {
             int segmentBytes = SEGMENT_BYTES.get(random.nextInt(SEGMENT_BYTES.size()));
@@ -125,6 +130,10 @@ final class StoreSimulation {
             node.disk.crashAfter(changes);
         } else if (running && node.oneIn(12)) {
             node.disk.fillAfter(changes);
+        } else if (node.oneIn(step == Step.APPEND ? 30 : 8)) {
+            node.disk.failSyncAfter(node.oneIn(2) ? 0 : changes);
+        } else if (damagesLogs && faultsLeft > 0 && node.oneIn(12)) {
+            node.disk.failReadAfter(changes, file -> suffer("read error", file));
         }
         try {
             if (running) {
@@ -132,14 +141,28 @@ final class StoreSimulation {
             } else {
                 start();
             }
+            if (node.disk.hasFailed()) {
+                node.trace.add("I/O error after " + changes + " operations");
+            }
             if (node.disk.isFull()) {
                 node.trace.add("full disk after " + changes + " changes");
             }
         } catch (MemoryDisk.Crash e) {
             node.trace.add("interrupted after " + changes + " changes");
             stop(node.oneIn(2));
+        } catch (IOException e) {
+            assertTrue(node.disk.hasFailed(), e::toString);
+            node.trace.add("no start: " + e);
+            stop(node.oneIn(2));
         }
         node.disk.resume();
+    }
+
+    /** A read error excuses as much as a changed byte. */
+    private void suffer(String event, Path file) {
+        faultsLeft--;
+        node.trace.add(event + " " + file);
+        partitions.values().forEach(each -> each.suffer(new FileFaults.Fault(FileFaults.Kind.FLIPPED, List.of(file))));
     }
 
     private void attempt(Step step, SimulatedPartition partition) {
@@ -191,7 +214,10 @@ final class StoreSimulation {
                     rebuild(partition);
                 }
             }
-            case REMEMBER -> faults.remember();
+            case REMEMBER -> node.disk.withoutReadErrors(() -> {
+                faults.remember();
+                return faults;
+            });
             case FAULT -> {
                 injectFault();
                 if (node.oneIn(2)) {
@@ -248,9 +274,9 @@ final class StoreSimulation {
         flushed();
     }
 
-    /** On a full disk, a log may rest before its synced offsets are recorded. */
+    /** After an error, a log may rest before its synced offsets are recorded. */
     private void flushed() {
-        if (!(node.standalone && node.disk.isFull())) {
+        if (!(node.standalone && (node.disk.isFull() || node.disk.hasFailed()))) {
             partitions.values().forEach(SimulatedPartition::flushed);
         }
     }
@@ -262,9 +288,7 @@ final class StoreSimulation {
                 flushed();
             }
         } catch (IOException e) {
-            assertTrue(
-                    OfflineCause.of(e) == OfflineCause.DISK_FULL || OfflineCause.of(e) == OfflineCause.DAMAGED,
-                    e::toString);
+            assertNotEquals(OfflineCause.OTHER, OfflineCause.of(e), e::toString);
         }
         stop(node.oneIn(2));
     }
@@ -286,17 +310,31 @@ final class StoreSimulation {
 
     private void injectFault() throws IOException {
         node.disk.resume();
-        if (faultsLeft > 0 && node.trace.size() > 15) {
+        if (damagesLogs && faultsLeft > 0 && node.trace.size() > 15 && node.oneIn(8)) {
+            makeSectorUnreadable();
+        } else if (faultsLeft > 0 && node.trace.size() > 15) {
             faultsLeft--;
             if (partitions.values().stream().anyMatch(SimulatedPartition::hasNewHistory)) {
                 // An older version could undo a salvage, and the model has forgotten what that has lost.
                 faults.forget();
             }
-            faults.inject().ifPresent(fault -> {
+            node.disk.withoutReadErrors(faults::inject).ifPresent(fault -> {
                 node.trace.add(fault.kind() + " " + fault.paths());
                 partitions.values().forEach(partition -> partition.suffer(fault));
             });
             node.disk.sync();
+        }
+    }
+
+    private void makeSectorUnreadable() throws IOException {
+        try (var paths = Files.walk(node.logs.getParent())) {
+            var files = paths.filter(path -> path.startsWith(node.logs) && Files.isRegularFile(path))
+                    .toList();
+            var file = files.isEmpty() ? null : files.get(random.nextInt(files.size()));
+            if (file != null && Files.size(file) > 0) {
+                node.disk.makeUnreadable(file, random.nextInt((int) Files.size(file)));
+                suffer("unreadable sector", file);
+            }
         }
     }
 

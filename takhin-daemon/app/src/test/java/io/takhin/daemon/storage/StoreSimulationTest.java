@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The real store in random histories of appends, transactions, compactions, trims, snapshots, rests and repairs, with a
- * kill, a power loss or a full disk at any file operation, and with damage to any file or directory.
+ * kill, a power loss, a full disk, a failed sync or a read error at any file operation, and with damage to any file or directory.
  *
  * <ul>
- *   <li>Every answer equals that of a model. A request fails only if the disk is full or the log has reported damage.
- *   <li>Crashes, a full disk, and faults in indexes, the partition table or other logs are never reported as damage.
+ *   <li>Every answer equals that of a model. A request fails only if the disk is full, has reported an error, or the log has reported damage.
+ *   <li>Crashes, a full disk, failed syncs, and faults in indexes, the partition table or other logs are never reported as damage.
  *   <li>A standalone log continues after a failure only with a restart, and is repaired only after a conversion.
  *   <li>A repair restores the model. A salvage loses what its dry run has named, changes the outcome of no other
  *       record, and leaves the same as an intact replica that discards those offsets.
@@ -59,6 +59,9 @@ class StoreSimulationTest {
                 "interrupted",
                 "power loss",
                 "full disk",
+"can't sync",
+"read error",
+"unreadable sector",
                 "damage",
                 "repair",
                 "salvage",

@@ -28,7 +28,9 @@ public final class FileFaults {
         OUTDATED,
         CUT,
         ZEROED,
-        FLIPPED
+        FLIPPED,
+        /** A block is replaced by one of another file, or from another position of the same file. */
+        MISDIRECTED
     }
 
     /** A fault and the paths that it has changed. */
@@ -50,9 +52,9 @@ public final class FileFaults {
         versions.add(version);
     }
 
-    /** Ends the faults that can bring back older files. A swap can, by undoing an earlier one. */
+    /** Ends the faults that can bring back older bytes. A swap can, by undoing an earlier one. */
     public void forget() {
-        kinds.removeAll(List.of(Kind.SWAPPED, Kind.OUTDATED));
+        kinds.removeAll(List.of(Kind.SWAPPED, Kind.OUTDATED, Kind.MISDIRECTED));
     }
 
     /** Injects a fault, unless the tree does not exist. */
@@ -68,6 +70,7 @@ public final class FileFaults {
                 case EMPTIED -> empty(path);
                 case SWAPPED -> swap(path, all);
                 case OUTDATED -> outdate(path);
+ case MISDIRECTED -> misdirect(path, all);
                 case CUT, ZEROED, FLIPPED -> edit(path, kind);
             };
             if (!changed.isEmpty()) {
@@ -110,6 +113,27 @@ public final class FileFaults {
         }
         var content = Files.readAllBytes(path);
         return List.of(Files.write(path, Files.readAllBytes(other)), Files.write(other, content));
+    }
+
+    private List<Path> misdirect(Path path, List<Path> all) throws IOException {
+        if (Files.isDirectory(path)) {
+            return List.of();
+        }
+        // A block of the same format at the same position is the hardest to recognize.
+        var other = any(all.stream().filter(each -> type(each).equals(type(path))).toList());
+        var source = Files.readAllBytes(other);
+        var bytes = Files.readAllBytes(path);
+        int blockBytes = 1 << random.nextInt(5, 13);
+        int to = random.nextInt(1 + bytes.length / blockBytes) * blockBytes;
+        int from = other.equals(path) || random.nextInt(4) == 0
+                ? random.nextInt(1 + source.length / blockBytes) * blockBytes
+                : to;
+        int count = Math.min(blockBytes, Math.min(bytes.length - to, source.length - from));
+        if (count <= 0 || Arrays.equals(source, from, from + count, bytes, to, to + count)) {
+            return List.of();
+        }
+        System.arraycopy(source, from, bytes, to, count);
+        return List.of(Files.write(path, bytes));
     }
 
     private List<Path> outdate(Path path) throws IOException {

@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.disk;
 
+import java.util.BitSet;
 import java.nio.ByteBuffer;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
@@ -28,6 +29,18 @@ final class Inode {
     /** Each repeats a change after a power loss, completely or in part. */
     private final List<Consumer<Random>> unsynced = new ArrayList<>();
 
+    /** The pages that the next sync writes. To keep the files small, a page has the size of a sector. */
+    private final BitSet dirty = new BitSet();
+
+    /** The pages whose sync has failed. They are clean, so no later sync writes them unless they are written again. */
+    private final BitSet unwritten = new BitSet();
+
+    /** The sectors that can't be read until they are written again. */
+    private final BitSet unreadable = new BitSet();
+
+    /** The smallest size since the last sync. */
+    private int sizeMin;
+
     Inode(boolean isDirectory) {
         this.isDirectory = isDirectory;
     }
@@ -55,7 +68,30 @@ final class Inode {
         return count;
     }
 
+    void makeUnreadable(int position) {
+        unreadable.set(position / SECTOR_BYTES);
+    }
+
+    /** The number of bytes from a position to the next unreadable sector. */
+    long readableFrom(long position) {
+        int sector = position < size ? unreadable.nextSetBit((int) position / SECTOR_BYTES) : -1;
+        return sector < 0 ? Long.MAX_VALUE : Math.max(0, (long) sector * SECTOR_BYTES - position);
+    }
+
+    /** A new file with the same bytes. */
+    Inode copy() {
+        var copy = new Inode(isDirectory);
+        copy.write(Arrays.copyOf(bytes, size), 0);
+        copy.unreadable.or(unreadable);
+        return copy;
+    }
+
     void write(byte[] data, int position) {
+        int first = position / SECTOR_BYTES;
+        int end = Math.ceilDiv(position + data.length, SECTOR_BYTES);
+        dirty.set(first, end);
+        unwritten.clear(first, end);
+        unreadable.clear(first, end);
         put(data, position, 0, data.length);
         unsynced.add(random -> {
             switch (random.nextInt(6)) {
@@ -81,6 +117,10 @@ final class Inode {
     }
 
     void truncate(int newSize) {
+        for (var pages : List.of(dirty, unwritten, unreadable)) {
+            pages.clear(Math.ceilDiv(newSize, SECTOR_BYTES), Integer.MAX_VALUE);
+        }
+        sizeMin = Math.min(sizeMin, newSize);
         resize(newSize);
         unsynced.add(_ -> resize(newSize));
     }
@@ -93,10 +133,22 @@ final class Inode {
         size = newSize;
     }
 
+    /** Marks the dirty pages as clean without writing them, as Linux does after a failed sync. */
+    void failSync() {
+        unwritten.or(dirty);
+        dirty.clear();
+    }
+
     void sync() {
         if (!unsynced.isEmpty()) {
             syncedEntries = new HashMap<>(entries);
+            var before = Arrays.copyOf(Arrays.copyOf(syncedBytes, sizeMin), size);
             syncedBytes = Arrays.copyOf(bytes, size);
+            unwritten.stream()
+                    .map(page -> page * SECTOR_BYTES)
+                    .forEach(at -> System.arraycopy(before, at, syncedBytes, at, Math.min(SECTOR_BYTES, size - at)));
+            sizeMin = size;
+            dirty.clear();
             unsynced.clear();
         }
     }
@@ -119,8 +171,7 @@ final class Inode {
                 change.accept(random);
             }
         }
-        var copy = new Inode(isDirectory);
-        copy.write(Arrays.copyOf(bytes, size), 0);
+        var copy = copy();
         entries.forEach((name, child) -> copy.entries.put(name, child.afterPowerLoss(random, kept)));
         copy.sync();
         return copy;

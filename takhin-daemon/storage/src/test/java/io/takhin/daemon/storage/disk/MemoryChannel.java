@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.disk;
 
+import java.nio.file.Path;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -13,9 +14,11 @@ import java.nio.channels.WritableByteChannel;
 final class MemoryChannel extends FileChannel {
     private final MemoryDisk disk;
     private final Inode inode;
+    private final Path path;
     private long position;
 
-    MemoryChannel(MemoryDisk disk, Inode inode) {
+    MemoryChannel(MemoryDisk disk, Path path, Inode inode) {
+ this.path = path;
         this.disk = disk;
         this.inode = inode;
     }
@@ -32,7 +35,11 @@ final class MemoryChannel extends FileChannel {
 
     @Override
     public int read(ByteBuffer target, long at) throws IOException {
-        return file().read(target, at);
+        long readable = disk.beforeRead(path, file(), at);
+        var part = target.slice(target.position(), (int) Math.min(target.remaining(), readable));
+        int count = inode.read(part, at);
+        target.position(target.position() + part.position());
+        return count;
     }
 
     @Override
@@ -96,9 +103,8 @@ final class MemoryChannel extends FileChannel {
     }
 
     @Override
-    public void force(boolean metadata) {
-        disk.beforeChange();
-        inode.sync();
+    public void force(boolean metadata) throws IOException {
+ disk.sync(inode);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.takhin.daemon.storage.disk;
 
+import org.apache.kafka.server.util.LockUtils;
+import java.util.function.Consumer;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
@@ -13,8 +15,11 @@ import java.util.Set;
 
 /**
  * A file system in memory that promises no more than POSIX. The sync of a file covers its bytes and not its name; that
- * of a directory covers its own entries. A power loss keeps, drops or tears every other change independently. Not
- * thread-safe.
+ * of a directory covers its own entries. A power loss keeps, drops or tears every other change independently.
+ *
+ * <p>After a failed sync of a file, its pages stay in the cache as clean ones, as on Linux: reads return them, a second
+ * sync succeeds without writing them, and a power loss loses them. The sync of a directory never fails, because ext4 and
+ * XFS stop the whole file system if they can't write their journal. Not thread-safe.
  */
 public final class MemoryDisk extends FileSystem {
     /** Turns an endless loop into a failure that names its seed. */
@@ -25,6 +30,12 @@ public final class MemoryDisk extends FileSystem {
     private long changes;
     private long crashAt = Long.MAX_VALUE;
     private long fullAt = Long.MAX_VALUE;
+    private long syncFailsAt = Long.MAX_VALUE;
+    private long reads;
+    private long readFailsAt = Long.MAX_VALUE;
+    private Consumer<Path> onFailedRead = _ -> {};
+    private boolean failed;
+    private boolean readsEverything;
 
     /** Ends the process that uses the disk. It is an error so that no handler of that process continues. */
     public static final class Crash extends Error {
@@ -54,8 +65,47 @@ public final class MemoryDisk extends FileSystem {
         return changes > fullAt;
     }
 
-    /** Ends or cancels {@link #crashAfter} and {@link #fillAfter}. */
+    /** After this many further changes, the next sync of a file fails. */
+    public void failSyncAfter(int count) {
+        syncFailsAt = changes + count;
+    }
+
+    /** After this many further reads, one read fails. The listener gets its file. */
+    public void failReadAfter(int count, Consumer<Path> listener) {
+        readFailsAt = reads + count;
+        onFailedRead = listener;
+    }
+
+    /** Cancels {@link #failReadAfter}. */
+    public void resumeReads() {
+        readFailsAt = Long.MAX_VALUE;
+    }
+
+    /** Whether {@link #failSyncAfter} or {@link #failReadAfter} has caused an error since {@link #resume}. */
+    public boolean hasFailed() {
+        return failed;
+    }
+
+    /** Makes all reads of the sector at a position of a file fail, until that sector is written again. */
+    public void makeUnreadable(Path file, int position) throws IOException {
+        provider.get(file).makeUnreadable(position);
+    }
+
+    /** Runs a step of a test whose own reads must not fail. */
+    public <T> T withoutReadErrors(LockUtils.ThrowingSupplier<T, IOException> step) throws IOException {
+        readsEverything = true;
+        try {
+            return step.get();
+        } finally {
+            readsEverything = false;
+        }
+    }
+
+    /** Ends or cancels all faults except for unreadable sectors. */
     public void resume() {
+        resumeReads();
+        syncFailsAt = Long.MAX_VALUE;
+        failed = false;
         crashAt = Long.MAX_VALUE;
         fullAt = Long.MAX_VALUE;
     }
@@ -63,6 +113,31 @@ public final class MemoryDisk extends FileSystem {
     /** Makes everything durable. */
     public void sync() {
         root.syncTree();
+    }
+
+    void sync(Inode inode) throws IOException {
+        beforeChange();
+        if (changes > syncFailsAt && !inode.isDirectory) {
+            syncFailsAt = Long.MAX_VALUE;
+            failed = true;
+            inode.failSync();
+            throw new IOException("Input/output error");
+        }
+        inode.sync();
+    }
+
+    /** Returns the number of bytes that can be read at a position, and throws if that is none. */
+    long beforeRead(Path file, Inode inode, long position) throws IOException {
+        if (readsEverything) {
+            return Long.MAX_VALUE;
+        }
+        if (reads++ == readFailsAt) {
+            failed = true;
+            onFailedRead.accept(file);
+        } else if (inode.readableFrom(position) > 0) {
+            return inode.readableFrom(position);
+        }
+        throw new IOException("Input/output error");
     }
 
     /** Loses all or some of what is not synced. Open files must not be used afterwards. */

@@ -91,7 +91,7 @@ final class MemoryProvider extends FileSystemProvider {
         return Optional.ofNullable(inode);
     }
 
-    private Inode get(Path path) throws IOException {
+    Inode get(Path path) throws IOException {
         return find(path).orElseThrow(() -> new NoSuchFileException(path.toString()));
     }
 
@@ -124,7 +124,7 @@ final class MemoryProvider extends FileSystemProvider {
                 || (options.contains(StandardOpenOption.CREATE) && !exists(path))) {
             create(path, new Inode(false));
         }
-        var channel = new MemoryChannel(disk, get(path));
+        var channel = new MemoryChannel(disk, path, get(path));
         return options.contains(StandardOpenOption.TRUNCATE_EXISTING) ? channel.truncate(0) : channel;
     }
 
@@ -204,7 +204,7 @@ final class MemoryProvider extends FileSystemProvider {
     /** Makes a copy, so that a fault concerns one name only. */
     @Override
     public void createLink(Path link, Path existing) throws IOException {
-        Files.write(link, Files.readAllBytes(existing));
+        create(link, get(existing).copy());
     }
 
     @Override
