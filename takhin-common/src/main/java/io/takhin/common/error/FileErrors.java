@@ -1,5 +1,6 @@
 package io.takhin.common.error;
 
+import java.nio.file.Path;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
@@ -37,6 +38,11 @@ public final class FileErrors {
         }
         var reason = e instanceof FileSystemException failure ? failure.getReason() : e.getMessage();
         return Objects.requireNonNullElse(reason, "input/output error");
+    }
+
+    /** Adds its file to an error of a read, a write or a sync, which the JDK reports without one. */
+    public static IOException naming(Path file, IOException e) {
+        return e.getClass() == IOException.class ? new IOException(file + ": " + e.getMessage(), e) : e;
     }
 
     /** The file, where the error names one, and the reason: {@code /etc/hosts: permission denied}. */

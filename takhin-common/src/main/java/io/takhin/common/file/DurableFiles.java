@@ -1,5 +1,6 @@
 package io.takhin.common.file;
 
+import io.takhin.common.error.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** File operations that survive a power loss. All methods throw {@link IOException} with the path. */
 public final class DurableFiles {
 
-    private DurableFiles() {}
+    private static final int REWRITE_BYTES = 64 << 10;
+
+ private DurableFiles() {}
 
     /** Syncs a directory: files created in it, renamed into it or deleted from it survive a power loss. */
     public static void syncDirectory(Path directory) throws IOException {
@@ -35,6 +38,35 @@ public final class DurableFiles {
     public static void syncFile(Path file) throws IOException {
         try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.force(true);
+        }
+    }
+
+    /**
+     * Writes the bytes of a file between two positions again, and syncs it. After a failed sync, Linux keeps the
+     * unwritten pages in its cache as clean ones, so another sync alone succeeds without writing them (Rebello et al.,
+     * ATC 2020). Nothing else may write the file meanwhile.
+     *
+     * @param to may be beyond the end of the file
+     */
+    public static void rewrite(Path file, long from, long to) throws IOException {
+        try (var channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            var buffer = ByteBuffer.allocate(Math.clamp(channel.size() - from, 0, REWRITE_BYTES));
+            for (long at = from; at < Math.min(to, channel.size()); at += buffer.limit()) {
+                channel.read(buffer.clear().limit((int) Math.min(buffer.capacity(), to - at)), at);
+                writeFully(channel.position(at), buffer.flip());
+            }
+            channel.force(true);
+        } catch (IOException e) {
+            throw FileErrors.naming(file, e);
+        }
+    }
+
+    /** Reads a whole file. Unlike the JDK's, the exception of a read error names the file. */
+    public static byte[] read(Path file) throws IOException {
+        try {
+            return Files.readAllBytes(file);
+        } catch (IOException e) {
+            throw FileErrors.naming(file, e);
         }
     }
 

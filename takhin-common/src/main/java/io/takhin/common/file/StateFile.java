@@ -99,8 +99,8 @@ public record StateFile<T extends Record>(
         if (copies.getFirst().sequence == newest.sequence) {
             return Optional.empty();
         }
-        // A killed process may not have synced the newest copy.
-        DurableFiles.syncFile(newest.file);
+        // The sync of the newest copy may have been interrupted, or may have failed.
+ DurableFiles.rewrite(newest.file, 0, BYTES_MAX);
         store(copies.getFirst().file, newest.sequence, newest.json);
         return Optional.of(copies.getFirst().file);
     }
@@ -125,7 +125,7 @@ public record StateFile<T extends Record>(
 
     private Copy load(Path file) throws IOException {
         if (Files.isRegularFile(file) && Files.size(file) <= BYTES_MAX) {
-            var found = FORMAT.matcher(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+            var found = FORMAT.matcher(new String(DurableFiles.read(file), StandardCharsets.UTF_8));
             if (found.matches()
                     && found.group(1).equals(checksum(found.group(2)))
                     && (isOwn == null || isOwn.test(parse(found.group(4))))) {

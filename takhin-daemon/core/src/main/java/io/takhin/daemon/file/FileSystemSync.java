@@ -1,5 +1,6 @@
 package io.takhin.daemon.file;
 
+import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -22,7 +23,10 @@ public final class FileSystemSync implements AutoCloseable {
      */
     private final int descriptor;
 
-    private FileSystemSync(Path directory, int descriptor) {
+    /** The first failure. Guarded by {@code this}. */
+ private @Nullable IOException failure;
+
+ private FileSystemSync(Path directory, int descriptor) {
         this.directory = directory;
         this.descriptor = descriptor;
     }
@@ -38,13 +42,20 @@ public final class FileSystemSync implements AutoCloseable {
         }
     }
 
-    /** Returns when everything written before is on disk. */
-    public void sync() throws IOException {
+    /**
+     * Returns when everything written before is on disk. After a failure, all further calls fail: Linux reports an
+     * error once, and the next call would succeed without the pages that were not written, in whichever file they are.
+     */
+    public synchronized void sync() throws IOException {
         try {
-            LibC.syncFileSystem(descriptor);
+            if (failure == null) {
+                LibC.syncFileSystem(descriptor);
+                return;
+            }
         } catch (IOException e) {
-            throw new IOException("the file system of " + directory + " can't be synced: " + e.getMessage(), e);
+            failure = e;
         }
+        throw new IOException("the file system of " + directory + " can't be synced: " + failure.getMessage(), failure);
     }
 
     @Override

@@ -53,7 +53,7 @@ public record CommandLogEnd(Path directory) {
 
     /** The index of the last acknowledged command; empty if the file is missing or damaged. */
     OptionalLong read() throws IOException {
-        var bytes = ByteBuffer.wrap(Files.isRegularFile(file()) ? Files.readAllBytes(file()) : new byte[0]);
+        var bytes = ByteBuffer.wrap(Files.isRegularFile(file()) ? DurableFiles.read(file()) : new byte[0]);
         boolean intact =
                 bytes.limit() >= BYTES && bytes.getInt() == Checksums.crc32c(bytes.slice(Integer.BYTES, Long.BYTES));
         return intact ? OptionalLong.of(bytes.getLong()) : OptionalLong.empty();

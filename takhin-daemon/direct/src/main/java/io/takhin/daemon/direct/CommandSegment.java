@@ -93,7 +93,7 @@ record CommandSegment(Path path, long firstIndex) {
      * bytes are written again, because after a failed sync Linux may have them only in its cache.
      */
     void truncate(long size) throws IOException {
-        var valid = ByteBuffer.wrap(Files.readAllBytes(path), 0, Math.toIntExact(size));
+        
         try (var out = FileChannel.open(path, StandardOpenOption.WRITE)) {
             if (out.size() > size) {
                 LOG.atWarn()
@@ -101,9 +101,9 @@ record CommandSegment(Path path, long firstIndex) {
                         .addKeyValue("position", size)
                         .log("Removing an incomplete frame from the end of the command log");
             }
-            DurableFiles.writeFully(out, valid);
-            out.truncate(size).force(true);
-        }
+            out.truncate(size);
+ }
+ DurableFiles.rewrite(path, 0, size);
     }
 
     /**
@@ -112,7 +112,7 @@ record CommandSegment(Path path, long firstIndex) {
      * @throws DamagedFileException if the header is damaged
      */
     Contents read() throws IOException {
-        var bytes = ByteBuffer.wrap(Files.readAllBytes(path));
+        var bytes = ByteBuffer.wrap(DurableFiles.read(path));
         if (bytes.limit() < HEADER_BYTES || !bytes.slice(0, HEADER_BYTES).equals(header())) {
             throw new DamagedFileException(path, "has a damaged header");
         }

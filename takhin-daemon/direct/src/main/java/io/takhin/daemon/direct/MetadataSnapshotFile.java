@@ -77,7 +77,7 @@ record MetadataSnapshotFile(Path path, long index) {
      * @throws IOException if the file has another format or can't be read
      */
     Snapshot read() throws IOException {
-        var content = Files.readAllBytes(path);
+        var content = DurableFiles.read(path);
         try {
             int headerBytes = lineEnd(content, 0) + 1;
             var header = RecordJson.read(line(content, 0), Header.class, RecordJson.Unknown.REFUSE);

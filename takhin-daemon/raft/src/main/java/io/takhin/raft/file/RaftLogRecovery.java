@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the files of a replica for its start. It records a {@link SuspectedLoss} if acknowledged entries may be
- * missing, and then reduces the log to the entries that continue the snapshot; a leader sends the others again. Files
- * that it replaces stay in {@code damaged} until the next, unrelated damage. After a crash it can be repeated.
+ * missing, and then reduces the log to the entries that continue the snapshot; a leader sends the others again. Entries whose sync it can't prove are written again. Files that it replaces stay in {@code damaged} until the next, unrelated damage. After a crash it can be repeated.
  */
 public final class RaftLogRecovery {
 
@@ -116,6 +115,9 @@ public final class RaftLogRecovery {
                 if (!segment.closedFile().equals(segment.file())) {
                     DurableFiles.delete(segment.file());
                 }
+            } else if (open && !segment.last().equals(log.mark().synced())) {
+                // Only the log mark proves a sync. Later entries may be in the page cache alone, if their sync failed.
+                DurableFiles.rewrite(segment.file(), 0, segment.toByte());
             }
         }
     }

@@ -52,7 +52,7 @@ public record LogMark(long boot, LogPosition synced, LogPosition committed, long
         if (!Files.isRegularFile(file) || Files.size(file) != BYTES) {
             return NONE;
         }
-        var in = ByteBuffer.wrap(Files.readAllBytes(file));
+        var in = ByteBuffer.wrap(DurableFiles.read(file));
         if (in.getInt() != MAGIC || in.getInt(COVERED_BYTES) != checksum(in.array(), logId)) {
             return NONE;
         }

@@ -47,7 +47,7 @@ public final class SnapshotDirectory implements SnapshotStore {
     @Override
     public Optional<Snapshot> newest() throws IOException {
         for (var file : files()) {
-            var bytes = Files.readAllBytes(file);
+            var bytes = DurableFiles.read(file);
             try {
                 var snapshot = Snapshot.read(bytes, groupId);
                 if (snapshot.at().index() != index(file)) {
@@ -82,7 +82,7 @@ public final class SnapshotDirectory implements SnapshotStore {
             if (!Files.exists(file)) {
                 // A missing file is not damage: a crash between the two writes also leaves one file missing.
                 write(file, bytes);
-            } else if (!Arrays.equals(bytes, Files.readAllBytes(file))) {
+            } else if (!Arrays.equals(bytes, DurableFiles.read(file))) {
                 damaged = Optional.of(file);
                 DurableFiles.replace(file, bytes);
             }

@@ -246,7 +246,7 @@ final class LogSlot implements OpenLogs.Owner {
                     ValidPrefix.endAfter(files, manifest.orElse(Manifest.EMPTY), offsets.endOffset()));
             if (end > offsets.endOffset()) {
                 // Clients learn this end offset, so it must not decrease at the next start.
-                store.files(topic, id).syncSegments();
+                store.files(topic, id).rewriteSegments(offsets.endOffset());
                 offsets = new OffsetRange(offsets.startOffset(), end);
                 store.synced().require(id, offsets);
             }

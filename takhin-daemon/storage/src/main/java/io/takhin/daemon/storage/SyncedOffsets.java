@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * never truncates a log, so an end offset never decreases. Thread-safe.
  *
  * <pre>
- * entries: u32 CRC-32C of the rest | u128 topic id | i32 partition | i64 start offset | i64 end offset | u32 checksum of the log
+ * entries: u32 CRC-32C of the rest ^ position in the file | u128 topic id | i32 partition
+ *          i64 start offset | i64 end offset | u32 checksum of the log
  * </pre>
  *
  * <p>The last valid entry of a partition counts. The file is replaced when most of it is outdated.
@@ -79,7 +80,7 @@ final class SyncedOffsets {
         try (var in = new BufferedInputStream(Files.newInputStream(file))) {
             var entry = ByteBuffer.allocate(ENTRY_BYTES);
             for (bytes = 0; in.readNBytes(entry.clear().array(), 0, ENTRY_BYTES) == ENTRY_BYTES; bytes += ENTRY_BYTES) {
-                if (entry.getInt() == Checksums.crc32c(entry)) {
+                if (entry.getInt() == checksum(bytes, entry)) {
                     entries.put(
                             new PartitionId(new TopicId(entry.getLong(), entry.getLong()), entry.getInt()),
                             new Entry(new OffsetRange(entry.getLong(), entry.getLong()), entry.getInt()));
@@ -87,8 +88,8 @@ final class SyncedOffsets {
             }
         }
         entries.keySet().removeIf(exists.negate());
-        // A process that was killed may have left entries, or a new file, without a sync.
-        DurableFiles.syncFile(file);
+        // The previous process may have left entries, or a new file, without a successful sync.
+ DurableFiles.rewrite(file, 0, bytes);
         DurableFiles.syncParent(file);
     }
 
@@ -146,12 +147,12 @@ final class SyncedOffsets {
         entries.putAll(changes);
         if (appends) {
             try (var out = FileChannel.open(target, StandardOpenOption.WRITE)) {
-                DurableFiles.writeFully(out.position(bytes), ByteBuffer.wrap(toBytes(changes)));
+                DurableFiles.writeFully(out.position(bytes), ByteBuffer.wrap(toBytes(changes, bytes)));
                 out.force(false);
             }
             bytes += (long) changes.size() * ENTRY_BYTES;
         } else {
-            var content = toBytes(new HashMap<>(entries));
+            var content = toBytes(new HashMap<>(entries), 0);
             DurableFiles.createDirectories(Objects.requireNonNull(target.getParent()));
             DurableFiles.replace(target, content);
             bytes = content.length;
@@ -159,7 +160,12 @@ final class SyncedOffsets {
         needsRewrite = false;
     }
 
-    private static byte[] toBytes(Map<PartitionId, Entry> entries) {
+    /** Covers the position, because an earlier entry in the place of a later one would undo that one. */
+    private static int checksum(long position, ByteBuffer entry) {
+        return Checksums.crc32c(entry) ^ Long.hashCode(position);
+    }
+
+    private static byte[] toBytes(Map<PartitionId, Entry> entries, long position) {
         var out = ByteBuffer.allocate(entries.size() * ENTRY_BYTES);
         entries.forEach((id, entry) -> {
             int at = out.position();
@@ -170,7 +176,7 @@ final class SyncedOffsets {
                     .putLong(entry.offsets.startOffset())
                     .putLong(entry.offsets.endOffset())
                     .putInt(entry.checksum);
-            out.putInt(at, Checksums.crc32c(out.slice(at + Integer.BYTES, ENTRY_BYTES - Integer.BYTES)));
+            out.putInt(at, checksum(position + at, out.slice(at + Integer.BYTES, ENTRY_BYTES - Integer.BYTES)));
         });
         return out.array();
     }

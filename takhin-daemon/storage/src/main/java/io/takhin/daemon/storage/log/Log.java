@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.log;
 
+import java.nio.file.Files;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.record.Expirations;
@@ -248,6 +249,13 @@ public final class Log {
             file.append(batches, active.sizeBytes());
         } catch (SegmentException e) {
             var _ = files.damaged(e);
+            throw e;
+        } catch (IOException e) {
+            if (Files.isRegularFile(file.path()) && Files.size(file.path()) > active.sizeBytes()) {
+                // A power loss must not bring these bytes back in place of later ones. The sync covers earlier appends
+                // too, so its failure counts as that of a commit.
+                commits.run(() -> file.truncate(active.sizeBytes(), true));
+            }
             throw e;
         }
         writeback.appended(file.path(), active.sizeBytes(), active.sizeBytes() + batches.limit());

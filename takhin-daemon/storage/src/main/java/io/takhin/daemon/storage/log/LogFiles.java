@@ -118,11 +118,14 @@ public final class LogFiles {
         }
     }
 
-    /** Syncs the batches in all files, whether a manifest names them or not. */
-    public void syncSegments() throws IOException {
-        for (var name : list()) {
+    /** Writes the files with batches from an offset on again, durably, whether a manifest names them or not. */
+    public void rewriteSegments(long offset) throws IOException {
+        for (var name : list().reversed()) {
             if (Files.isRegularFile(name.log(directory()))) {
-                DurableFiles.syncFile(name.log(directory()));
+                DurableFiles.rewrite(name.log(directory()), 0, Long.MAX_VALUE);
+                if (name.baseOffset() <= offset) {
+                    break;
+                }
             }
         }
         DurableFiles.syncDirectory(directory());

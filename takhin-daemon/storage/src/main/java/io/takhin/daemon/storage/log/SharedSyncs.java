@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.log;
 
+import java.nio.file.Files;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.file.FileSystemSync;
@@ -97,21 +98,17 @@ public final class SharedSyncs implements Closeable {
      * Completes the truncations of a process that was killed, so that no power loss brings their batches back as a
      * {@link Tail}.
      */
-    public void syncEnds(int count, Stream<LogFiles> logs) {
-        if (!syncFileSystem(count)) {
-            logs.forEach(SharedSyncs::syncEnd);
-        }
-    }
-
-    private static void syncEnd(LogFiles files) {
-        try {
-            DurableFiles.syncDirectory(files.directory());
-            var names = files.list();
-            if (!names.isEmpty()) {
-                DurableFiles.syncFile(names.getLast().log(files.directory()));
+    public void syncEnds(int count, Stream<LogFiles> logs) throws IOException {
+        for (var files : syncFileSystem(count) ? List.<LogFiles>of() : logs.toList()) {
+            // A log that has no files or is damaged does not prevent a start, but a failed sync does.
+            if (Files.isDirectory(files.directory()) && Files.isReadable(files.directory())) {
+                DurableFiles.syncDirectory(files.directory());
+                var names = files.list();
+                var last = names.isEmpty() ? files.directory() : names.getLast().log(files.directory());
+                if (Files.isRegularFile(last) && Files.isWritable(last)) {
+                    DurableFiles.syncFile(last);
+                }
             }
-        } catch (IOException e) {
-            // The log has no files or is damaged, and neither prevents a start.
         }
     }
 
@@ -123,7 +120,7 @@ public final class SharedSyncs implements Closeable {
                 return true;
             }
         } catch (IOException e) {
-            // The caller then syncs each file, which shows which logs have failed.
+            // The caller then syncs each file. Linux still reports the error to the sync of the file that had it.
         }
         return false;
     }

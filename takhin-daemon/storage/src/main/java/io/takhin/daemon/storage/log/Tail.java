@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.log;
 
+import io.takhin.common.file.DurableFiles;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.storage.segment.BatchScanner;
@@ -10,8 +11,7 @@ import java.nio.file.Files;
 
 /**
  * The batches that were appended after the stored manifest. A replica discards them, because its Raft log has them too.
- * A standalone node has no other copy, so it keeps those that continue the log without a gap and in the same leader
- * epoch.
+ * A standalone node has no other copy, so it keeps those that continue the log without a gap and in the same leader epoch. Those that are not known to be synced are written again, because their sync may have failed.
  *
  * @param endOffset the offset up to which the log is known to have been synced
  * @param checksum the {@link Manifest#checksum} at that offset
@@ -42,9 +42,10 @@ public record Tail(long endOffset, int checksum) {
     private Manifest followActive(LogFiles files, Manifest start, long nowMs) throws IOException {
         var log = start;
         boolean valid = true;
+ long syncedBytes = log.segments().getLast().sizeBytes();
         var file = files.file(log.segments().getLast().name());
         try (var scanner = new BatchScanner(file, Files.isRegularFile(file.path()) ? Files.size(file.path()) : 0)) {
-            for (long at = log.segments().getLast().sizeBytes(); ; ) {
+            for (long at = syncedBytes; ; ) {
                 var header = scanner.header(at).orElse(null);
                 // The records of synced batches are verified when they are read, so that damage does not hide later
                 // ones.
@@ -62,11 +63,15 @@ public record Tail(long endOffset, int checksum) {
                             + " do not match their checksum");
                 }
                 at += BatchFormat.sizeAt(header, 0);
+ syncedBytes = wasSynced ? at : syncedBytes;
             }
         }
         if (!valid && log.endOffset() < endOffset) {
             // The checksum is that of a later segment, so nothing confirms the headers in this one.
             throw new DamagedLogException(file.path() + " is damaged, and the manifest does not describe it");
+        }
+        if (log.endOffset() > Math.max(endOffset, start.endOffset())) {
+            DurableFiles.rewrite(file.path(), syncedBytes, log.segments().getLast().sizeBytes());
         }
         return log;
     }

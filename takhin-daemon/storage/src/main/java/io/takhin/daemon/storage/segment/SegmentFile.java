@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.segment;
 
+import io.takhin.common.error.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -106,22 +107,17 @@ public final class SegmentFile {
     }
 
     /**
-     * Writes at a position, and keeps the descriptor until {@link #stopAppending}. Position 0 begins a new file. After
-     * a failure, the file is truncated there. Does not sync.
+     * Writes at a position, and keeps the descriptor until {@link #stopAppending}. Position 0 begins a new file. Does not sync. After a failure, the file may have some of the bytes.
      */
     public void append(ByteBuffer bytes, long position) throws IOException {
         try (var out = openForAppending(position == 0)) {
-            try {
-                for (long at = position; bytes.hasRemaining(); ) {
-                    at += out.channel.write(bytes, at);
-                }
-            } catch (IOException e) {
-                // A power loss must not bring these bytes back in place of later ones.
-                out.channel.truncate(position).force(true);
-                throw new IOException("can't write " + path + ": " + e.getMessage(), e);
+            for (long at = position; bytes.hasRemaining(); ) {
+                at += out.channel.write(bytes, at);
             }
         } catch (NoSuchFileException e) {
             throw SegmentException.of(name.baseOffset(), path, e);
+        } catch (IOException e) {
+            throw new IOException("can't write " + path + ": " + FileErrors.reason(e), e);
         }
     }
 
