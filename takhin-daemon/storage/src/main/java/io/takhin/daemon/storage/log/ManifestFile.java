@@ -41,7 +41,7 @@ public record ManifestFile(PartitionId id, Path directory) {
 
     /** Enough for half a million segments. A larger file is something else, and must not fill the heap. */
     @Limit(
-            of = "Manifest of a partition: 108 bytes for each segment, and 62 for each transaction that is open at"
+            of = "Manifest of a partition: 116 bytes for each segment, and 62 for each transaction that is open at"
                     + " the end of one",
             value = "the partition can't be flushed until it is trimmed")
     private static final int BYTES_MAX = 64 << 20;

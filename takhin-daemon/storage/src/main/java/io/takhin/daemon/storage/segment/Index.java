@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
  * An append-only list of entries of one size, derived from a segment. The newest entries are part of this value, and so
  * of the manifest; the others are in a file. Immutable.
  *
- * <pre>file: for each entry, its bytes | u32 CRC-32C of the previous entry's checksum, its number and its bytes</pre>
+ * <pre>file: for each entry, its bytes | u32 CRC-32C of the salt, the previous checksum, its number and its bytes</pre>
  *
- * <p>A reader checks each entry that it uses. Because the checksums form a chain, the last one identifies the file, so
- * that another segment's file or an older version is not used either.
+ * <p>A reader checks each entry that it uses. The salt and the number tie the entry to its file and position. Because the checksums form a chain, the last one also reveals an older version of the file.
  *
+ * @param salt derived from the name under which the file was first written; 0 before that
  * @param stored the number of entries in the file, which may be longer
  * @param checksum the checksum of the last stored entry
  * @param pending the later entries
  */
-public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
+public record Index(int entryBytes, int salt, int stored, int checksum, byte[] pending) {
 
     /** With this many pending entries, all but {@link #PENDING_KEPT} are written. */
     private static final int PENDING_MAX = 48;
@@ -39,7 +39,12 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
     private static final int PAGE_ENTRIES = 128;
 
     static Index empty(int entryBytes) {
-        return new Index(entryBytes, 0, 0, new byte[0]);
+        return new Index(entryBytes, 0, 0, 0, new byte[0]);
+    }
+
+    /** An index without entries that will write the same file. */
+    Index cleared() {
+        return new Index(entryBytes, salt, 0, 0, new byte[0]);
     }
 
     int size() {
@@ -48,10 +53,7 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
 
     Index plus(byte[] entry) {
         return new Index(
-                entryBytes,
-                stored,
-                checksum,
-                ByteBuffer.allocate(pending.length + entryBytes)
+                entryBytes, salt, stored, checksum, ByteBuffer.allocate(pending.length + entryBytes)
                         .put(pending)
                         .put(entry)
                         .array());
@@ -69,10 +71,13 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
             return this;
         }
         var out = ByteBuffer.allocate((int) positionOf(count));
+        // The last three names are those of the topic, the partition and the segment.
+        int names = file.getNameCount();
+        int newSalt = salt != 0 ? salt : file.subpath(Math.max(0, names - 3), names).toString().hashCode() | 1;
         int chain = checksum;
         for (int n = 0; n < count; n++) {
             var entry = ByteBuffer.wrap(pending, n * entryBytes, entryBytes);
-            chain = checksum(chain, stored + n, entry);
+            chain = checksum(newSalt, chain, stored + n, entry);
             out.put(entry).putInt(chain);
         }
         try (var channel =
@@ -85,13 +90,17 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
             DurableFiles.writeFully(channel.position(positionOf(stored)), out.flip());
         }
         return new Index(
-                entryBytes, stored + count, chain, Arrays.copyOfRange(pending, count * entryBytes, pending.length));
+                entryBytes, newSalt, stored + count, chain, Arrays.copyOfRange(pending, count * entryBytes, pending.length));
     }
 
-    private boolean isIn(FileChannel file) throws IOException {
-
+    private boolean isIn(FileChannel file) {
         var last = ByteBuffer.allocate(Integer.BYTES);
-        Utils.readFully(file, last, positionOf(stored) - Integer.BYTES);
+        try {
+            Utils.readFully(file, last, positionOf(stored) - Integer.BYTES);
+        } catch (IOException e) {
+            // An unreadable index is rebuilt like a changed one, and must not stop appends.
+            return false;
+        }
         return !last.hasRemaining() && last.getInt(0) == checksum;
     }
 
@@ -99,9 +108,9 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
         return (long) number * (entryBytes + Integer.BYTES);
     }
 
-    private static int checksum(int previous, int number, ByteBuffer entry) {
+    private static int checksum(int salt, int previous, int number, ByteBuffer entry) {
         return Checksums.crc32c(
-                ByteBuffer.allocate(2 * Integer.BYTES)
+                ByteBuffer.allocate(3 * Integer.BYTES).putInt(salt)
                         .putInt(previous)
                         .putInt(number)
                         .flip(),
@@ -109,14 +118,15 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
     }
 
     void write(DataOutput out) throws IOException {
-        out.writeInt(stored);
+        out.writeInt(salt);
+out.writeInt(stored);
         out.writeInt(checksum);
         out.writeInt(pending.length);
         out.write(pending);
     }
 
     static Index read(ByteBuffer in, int entryBytes) {
-        var index = new Index(entryBytes, in.getInt(), in.getInt(), new byte[in.getInt()]);
+        var index = new Index(entryBytes, in.getInt(), in.getInt(), in.getInt(), new byte[in.getInt()]);
         in.get(index.pending);
         return index;
     }
@@ -144,7 +154,7 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
             }
             int at = load(number);
             var entry = page.slice(at + Integer.BYTES, entryBytes);
-            if (page.getInt(at + Integer.BYTES + entryBytes) != checksum(page.getInt(at), number, entry)) {
+            if (page.getInt(at + Integer.BYTES + entryBytes) != checksum(salt, page.getInt(at), number, entry)) {
                 throw SegmentException.ofIndex(
                         baseOffset, file.get(), new IOException("an entry has a wrong checksum"));
             }
@@ -169,11 +179,11 @@ public record Index(int entryBytes, int stored, int checksum, byte[] pending) {
         /** The index with only its first entries. */
         Index first(int count) throws IOException {
             if (count >= stored) {
-                return new Index(entryBytes, stored, checksum, Arrays.copyOf(pending, (count - stored) * entryBytes));
+                return new Index(entryBytes, salt, stored, checksum, Arrays.copyOf(pending, (count - stored) * entryBytes));
             }
             var _ = get(count);
             int at = load(count);
-            return new Index(entryBytes, count, page.getInt(at), new byte[0]);
+            return new Index(entryBytes, salt, count, page.getInt(at), new byte[0]);
         }
 
         /** Loads the page of an entry, and returns the position of the checksum before it. */

@@ -24,7 +24,7 @@ public final class IndexRebuild {
         var _ = file.requireSize(0);
         var directory = file.directory();
         var unfinished = new SegmentName(segment.baseOffset(), UNFINISHED);
-        var rebuilt = Segment.empty(unfinished, segment.before(), 0);
+        var rebuilt = segment.cleared(unfinished);
         try (var scanner = new BatchScanner(file, segment.sizeBytes())) {
             for (var header = scanner.header(0); header.isPresent(); header = scanner.header(rebuilt.sizeBytes())) {
                 rebuilt = rebuilt.plus(scanner.describe(rebuilt.sizeBytes(), header.get()), 0)

@@ -61,6 +61,12 @@ public record Segment(
                 new Times(nowMs, nowMs, -1));
     }
 
+    /** The segment without its batches and under another name, from which the same indexes can be built again. */
+    Segment cleared(SegmentName newName) {
+        return new Segment(
+                newName, Prefix.empty(baseOffset()), 0, 0, blocks.cleared(), ended.cleared(), before, before, times);
+    }
+
     public long baseOffset() {
         return name.baseOffset();
     }
