@@ -1,5 +1,6 @@
 package io.takhin.cli.console;
 
+import io.takhin.common.error.SystemError;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -25,8 +26,7 @@ public final class StandardOutput extends OutputStream {
 
         /** Whether the reader of a pipe has closed it, which is the only reason why writing to a pipe fails. */
         public boolean readerGone() {
-            var message = String.valueOf(getMessage());
-            return pipe || message.contains("Broken pipe") || message.equals(ENDED_PROCESS);
+            return pipe || ENDED_PROCESS.equals(getMessage()) || SystemError.BROKEN_PIPE.isReportedBy(this);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.takhin.daemon.direct;
 
+import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.common.net.BytePool;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
@@ -142,14 +143,15 @@ final class AppendWorker {
             answer(append, new Outcome.Rejected<>(refusal.get()));
             return;
         }
-        try {
-            switch (state.append(partition, append.request())) {
+        long endOffset = partition.log().endOffset();
+ try {
+ switch (state.append(partition, append.request())) {
                 case Outcome.Done<Appended>(var appended) -> appended(append, appended);
                 case Outcome.Rejected<Appended> rejected -> answer(append, rejected);
                 case Outcome.Unknown<Appended> unknown -> answer(append, unknown);
             }
         } catch (IOException e) {
-            failed(partition, e);
+            appendFailed(partition, endOffset, e);
             answer(append, unknown(partition, e));
         } catch (RuntimeException e) {
             failedUnexpectedly(partition, e);
@@ -240,6 +242,26 @@ final class AppendWorker {
     private void answer(AppendTask.Append append, Outcome<Appended> outcome) {
         queued.release(append.bytes());
         append.answer().complete(outcome);
+    }
+
+    /**
+     * A partition continues after a full disk or a lack of file descriptors if its log has rolled the write back. The
+     * flush shows whether the cause was a failed sync instead.
+     */
+    private void appendFailed(DirectPartition partition, long endOffsetBefore, IOException e) {
+        var cause = OfflineCause.of(e);
+        if (cause == OfflineCause.IO_ERROR
+                || cause == OfflineCause.DAMAGED
+                || partition.log().endOffset() != endOffsetBefore) {
+            failed(partition, e);
+            return;
+        }
+        try {
+            partition.log().flush();
+            space.check();
+        } catch (IOException notFlushed) {
+            failed(partition, notFlushed);
+        }
     }
 
     private void failed(DirectPartition partition, IOException e) {

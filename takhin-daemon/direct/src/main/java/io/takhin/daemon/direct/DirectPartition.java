@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A served partition: its log and the listeners for appends. Only its {@link AppendWorker} changes the log.
  *
  * <pre>
- * serving → failed    a write or a sync has failed: changes are rejected until the next start
+ * serving → failed    a sync has failed, or a write that can't be retried: changes are rejected until the next start
  * any → deleted       the topic was deleted
  * </pre>
  *

@@ -196,6 +196,26 @@ class DirectBackendFaultTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void continuesAfterAFullDiskHasRefusedAWriteUnlessASyncHasFailed(boolean syncHasFailed) throws Exception {
+        // Given
+        var served = start(new FlushPolicy.Always());
+        var partition = orders(served);
+        logs.onAppend = Optional.of(full);
+        logs.onFlush = Optional.of(full).filter(_ -> syncHasFailed);
+
+        // When
+        served.append(partition, durable(batch("a"))).get(WAIT_SECONDS, TimeUnit.SECONDS);
+        logs.onAppend = Optional.empty();
+        logs.onFlush = Optional.empty();
+        served.append(partition, durable(batch("b"))).get(WAIT_SECONDS, TimeUnit.SECONDS);
+
+        // Then
+        assertEquals(syncHasFailed ? List.of() : List.of("0=b"), valuesFrom(served, partition, 0));
+        assertEquals(syncHasFailed ? 1 : 0, faults.storage().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void stopsAPartitionAtAFailedSyncUntilTheNextStartEvenIfTheDiskWasOnlyFull(boolean always) throws Exception {
         // Given
         FlushPolicy flush = always ? new FlushPolicy.Always() : new FlushPolicy.Interval(Duration.ofMillis(5));

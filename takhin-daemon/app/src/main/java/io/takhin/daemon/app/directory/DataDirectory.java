@@ -1,5 +1,6 @@
 package io.takhin.daemon.app.directory;
 
+import io.takhin.common.error.SystemError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DamagedFileException;
@@ -73,7 +74,8 @@ public final class DataDirectory implements AutoCloseable {
             if (versioned) {
                 DirectoryFormat.require(path);
             }
-            OperatingSystem.current().protectNewFiles();
+            SystemError.load();
+OperatingSystem.current().protectNewFiles();
             createDirectories(path.toAbsolutePath());
             var channel = FileChannel.open(
                     path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);

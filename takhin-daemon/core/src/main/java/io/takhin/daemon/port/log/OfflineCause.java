@@ -1,5 +1,6 @@
 package io.takhin.daemon.port.log;
 
+import io.takhin.common.error.SystemError;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
@@ -24,7 +25,7 @@ public enum OfflineCause {
                 return DAMAGED;
             }
             if (cause instanceof NoRoomForCopyException
-                    || (cause instanceof IOException && isFull(String.valueOf(cause.getMessage())))) {
+                    || (cause instanceof IOException && isFull(cause))) {
                 return DISK_FULL;
             }
             root = cause;
@@ -35,15 +36,11 @@ public enum OfflineCause {
     /** Whether a failure says nothing about the disk: the file was closed meanwhile, or too many are open. */
     public static boolean isOfProcess(Throwable failure) {
         return failure instanceof ClosedChannelException
-                || String.valueOf(failure.getMessage()).contains("Too many open files");
+                || SystemError.PROCESS_FILE_LIMIT.isReportedBy(failure) || SystemError.SYSTEM_FILE_LIMIT.isReportedBy(failure);
     }
 
-    /**
-     * Whether an exception's message reports a full disk. The JDK has no exception types for ENOSPC and EDQUOT, but
-     * keeps their text.
-     */
-    private static boolean isFull(String message) {
-        return message.endsWith("No space left on device") || message.endsWith("Disk quota exceeded");
+    private static boolean isFull(Throwable failure) {
+        return SystemError.NO_SPACE.isReportedBy(failure) || SystemError.QUOTA_EXCEEDED.isReportedBy(failure);
     }
 
     /** The name of the cause in metrics, such as {@code disk-full}. */
