@@ -8,7 +8,8 @@ import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.Manifest;
 import io.takhin.daemon.storage.repair.IntactBatches;
-import io.takhin.daemon.storage.repair.LogRebuild;
+import io.takhin.daemon.storage.repair.Repair;
+import io.takhin.daemon.storage.repair.Salvage;
 import io.takhin.daemon.storage.repair.RebuildTarget;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ record LogRepairs(LogSlot slot) {
             }
             return manifest.isEmpty() || manifest.get().hasGaps() || slot.config().compact
                     ? OptionalInt.empty()
-                    : LogRebuild.repair(files, manifest.get(), target(offsets, LostOffsets.NONE, false), source);
+                    : Repair.run(files, manifest.get(), target(offsets, LostOffsets.NONE, false), source);
         });
     }
 
@@ -52,7 +53,7 @@ record LogRepairs(LogSlot slot) {
     private LogLoss salvage(RebuildTarget target, List<ReplicaStore.Batches> others, Predicate<LogLoss> accepts)
             throws IOException {
         LogSlot.FileOperation<LogLoss> salvage = (files, manifest) ->
-                LogRebuild.salvage(files, manifest.orElse(Manifest.EMPTY), target, others, accepts);
+                Salvage.run(files, manifest.orElse(Manifest.EMPTY), target, others, accepts);
         if (target.dryRun()) {
             return slot.examine(salvage);
         }

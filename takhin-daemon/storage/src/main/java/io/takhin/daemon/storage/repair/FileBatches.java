@@ -16,7 +16,7 @@ import java.util.Optional;
  * Reads a segment file from its start without a manifest. The batches end before the first one that is incomplete, has
  * a wrong CRC, or is out of order. Not thread-safe.
  */
-final class FileBatches implements BatchSource, Closeable {
+final class FileBatches implements Closeable {
 
     private final BatchScanner scanner;
     private final long endOffsetMax;
@@ -48,8 +48,8 @@ final class FileBatches implements BatchSource, Closeable {
                 .orElse(false);
     }
 
-    @Override
-    public Optional<ByteBuffer> after(long offset) throws IOException {
+    /** The first batch that ends after an offset. The offsets of the calls must not decrease. */
+ Optional<ByteBuffer> after(long offset) throws IOException {
         while (!ended && (last.isEmpty() || endOffset <= offset)) {
             last = IntactBatches.unlessDamaged(this::next).orElse(Optional.empty());
             ended = last.isEmpty();

@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.repair;
 
+import io.takhin.daemon.storage.segment.BatchScanner;
 import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.LogFiles;
@@ -17,7 +18,9 @@ import org.apache.kafka.server.util.LockUtils;
 /** Reads the batches of a log that agree with its manifest, and skips the others. */
 public final class IntactBatches {
 
-    private IntactBatches() {}
+    private static final int READ_BYTES = 1 << 20;
+
+ private IntactBatches() {}
 
     /** Receives intact batches in the order of their offsets. */
     @FunctionalInterface
@@ -46,6 +49,18 @@ public final class IntactBatches {
             }
         }
         return true;
+    }
+
+    /** All intact batches of a log. */
+    static PeerBatches of(LogFiles files, Manifest manifest) {
+        return new PeerBatches(offset -> read(files, manifest, offset, READ_BYTES));
+    }
+
+    /** Whether all batches of a segment are intact. It needs no index, so a dry run need not write one. */
+    static boolean areAll(LogFiles files, Segment segment) throws IOException {
+        try (var scanner = new BatchScanner(files.file(segment.name()), segment.sizeBytes())) {
+            return unlessDamaged(() -> scanner.hasExactly(segment)).orElse(false);
+        }
     }
 
     /** See {@link ReplicaStore#validBatches}. */

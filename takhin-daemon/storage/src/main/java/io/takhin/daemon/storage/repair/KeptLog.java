@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeptLog implements Closeable {
 
-    private static final int READ_BYTES = 1 << 20;
+    
 
     private final LogFiles files;
     private final Manifest manifest;
-    private final BatchSource confirmed;
+    private final PeerBatches confirmed;
 
     /** The files to read, by base offset. */
     private final NavigableMap<Long, SegmentName> segments = new TreeMap<>();
@@ -61,7 +61,7 @@ public final class KeptLog implements Closeable {
             problems.add(String.valueOf(e.getMessage()));
         }
         this.manifest = stored;
-        this.confirmed = new PeerBatches(this::confirmedFrom);
+        this.confirmed = IntactBatches.of(files, manifest);
         segments.putAll(ValidPrefix.newestSegments(files).tailMap(manifest.endOffset()));
         manifest.segments().forEach(segment -> segments.put(segment.baseOffset(), segment.name()));
         segments.values().removeIf(name -> !Files.isRegularFile(name.log(directory)));
@@ -113,9 +113,7 @@ public final class KeptLog implements Closeable {
                 .or(() -> next);
     }
 
-    private CopiedBatches confirmedFrom(long offset) throws IOException {
-        return IntactBatches.read(files, manifest, offset, READ_BYTES);
-    }
+    
 
     private Optional<ByteBuffer> readFiles(long offset) throws IOException {
         while (true) {
@@ -143,13 +141,10 @@ public final class KeptLog implements Closeable {
     public List<String> verify() throws IOException {
         var found = new ArrayList<>(problems);
         for (var segment : manifest.segments()) {
-            try (var scanner = new BatchScanner(files.file(segment.name()), segment.sizeBytes())) {
-                if (!IntactBatches.unlessDamaged(() -> scanner.hasExactly(segment))
-                        .orElse(false)) {
+            if (!IntactBatches.areAll(files, segment)) {
                     found.add(segment.name().log(directory()) + ", with offsets " + segment.baseOffset() + " to "
                             + (segment.endOffset() - 1) + ", is damaged or missing");
-                }
-            }
+}
         }
         return found;
     }

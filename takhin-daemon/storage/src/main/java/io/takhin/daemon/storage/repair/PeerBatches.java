@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** The batches that the manifest of another log confirms, fetched in chunks. */
-final class PeerBatches implements BatchSource {
+/** The batches that the manifest of a replica confirms, fetched in chunks. Not thread-safe. */
+final class PeerBatches  {
 
     private final ReplicaStore.Batches peer;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
@@ -21,8 +21,8 @@ final class PeerBatches implements BatchSource {
         this.peer = peer;
     }
 
-    @Override
-    public Optional<ByteBuffer> after(long offset) throws IOException {
+    /** The first batch that ends after an offset. The offsets of the calls must not decrease. */
+ Optional<ByteBuffer> after(long offset) throws IOException {
         if (!ended && !skipTo(offset)) {
             var copied = peer.from(offset);
             chunk = copied.bytes().slice();

@@ -1,5 +1,7 @@
 package io.takhin.daemon.storage.repair;
 
+import java.nio.channels.ClosedChannelException;
+import io.takhin.daemon.storage.log.Commit;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.record.Expirations;
@@ -25,7 +27,7 @@ import org.pcollections.TreePVector;
 
 /**
  * The segments of a log that is being rebuilt: old ones that are kept, and new ones. In a dry run it follows offsets
- * and transactions without writing. Closing it before {@link #finish} deletes the new files. Not thread-safe.
+ * and transactions without writing. One commit replaces the manifest, so an interrupted rebuild has changed nothing. Nothing else may change the log meanwhile. Closing it before {@link #install} deletes the new files. Not thread-safe.
  */
 final class RebuiltLog implements Closeable {
 
@@ -33,28 +35,31 @@ final class RebuiltLog implements Closeable {
     private static final long UNFINISHED_OFFSET = 8_000_000_000_000_000_000L;
 
     private final LogFiles files;
-    private final int version;
+    private final Manifest old;
+ private final long startOffset;
+ private final int version;
     private final RebuildTarget target;
     private final List<SegmentName> written = new ArrayList<>();
     private PVector<Segment> segments = TreePVector.empty();
     private LeaderEpochs epochs;
-    private final long knownEpochsEnd;
+    
     private Transactions transactions = Transactions.NONE;
     private @Nullable SegmentWriter writer;
     private long endOffset;
     private boolean hasGaps;
-    private final Expirations ofOld;
+    
 
-    /** The expirations that are consistent with all batches so far. */
-    private Expirations expirations = Expirations.NONE;
+    
 
     private boolean hasRecords;
 
     /** The end of the last gap in the new segments. */
     private long gapsEnd;
 
-    RebuiltLog(LogFiles files, Manifest old, RebuildTarget target, long startOffset) throws IOException {
-        this.files = files;
+    RebuiltLog(LogFiles files, Manifest old, RebuildTarget target) throws IOException {
+ this.files = files;
+ this.old = old;
+ this.startOffset = Math.clamp(old.startOffset(), target.offsets().startOffset(), target.offsets().endOffset());
         this.version = 1
                 + Stream.concat(
                                 files.list().stream().filter(name -> Files.exists(name.log(files.directory()))),
@@ -64,10 +69,10 @@ final class RebuiltLog implements Closeable {
                         .orElse(0);
         this.target = target;
         this.epochs = old.epochs();
-        this.knownEpochsEnd = old.endOffset();
+        
         this.endOffset = startOffset;
         this.hasGaps = old.hasGaps();
-        this.ofOld = old.expirations();
+        
     }
 
     /**
@@ -79,12 +84,39 @@ final class RebuiltLog implements Closeable {
     }
 
     /** The file of the {@link #unfinishedMark}, which is deleted when the result is committed. */
-    Path unfinished() {
+    private Path unfinished() {
         return unfinishedMark(version).log(files.directory());
+    }
+
+    long startOffset() {
+        return startOffset;
     }
 
     long endOffset() {
         return endOffset;
+    }
+
+    /** Whether it has no offset yet. */
+    boolean isEmpty() {
+        return endOffset == startOffset;
+    }
+
+    /** Whether it has any batch but fillers. */
+    boolean hasRecords() {
+        return hasRecords;
+    }
+
+    /** The segments of the old log that have offsets of the target. */
+    List<Segment> oldSegments() {
+        long end = target.offsets().endOffset();
+        return old.segments().stream()
+                .filter(segment -> Math.max(segment.baseOffset(), startOffset) < Math.min(segment.endOffset(), end))
+                .toList();
+    }
+
+    /** Whether a batch can be the next one, and ends by an offset. */
+    boolean fits(ByteBuffer batch, long endOffsetMax) {
+        return (batch.getLong(0) >= endOffset || isEmpty()) && BatchFormat.endOffsetAt(batch, 0) <= endOffsetMax;
     }
 
     Transactions transactions() {
@@ -96,14 +128,21 @@ final class RebuiltLog implements Closeable {
         return Math.max(0, epochs.at(offset));
     }
 
-    /**
-     * Records the expirations of the source of the next batches. Returns false if the records so far may need a
-     * tombstone or marker that the source lacks.
-     */
-    boolean follow(Expirations source) {
-        var next = expirations.followedBy(source, endOffset, hasRecords);
-        expirations = next.orElse(expirations.before(endOffset));
-        return next.isPresent();
+    /** Whether a segment of the old log is intact, lies within the target, and agrees with the transactions so far. */
+    boolean mayKeep(Segment segment) throws IOException {
+        requireWanted();
+        // Its transaction index must know all transactions that are open before it.
+        boolean continues = transactions.open().values().stream().allMatch(producer -> {
+            var known = segment.before().byId().get(producer.id());
+            return known != null && known.offset() <= producer.offset();
+        });
+        // It must not keep a transaction open whose records are all gone, because replicas keep different segments.
+        boolean revives = segment.baseOffset() > startOffset
+                && segment.before().open().size() > transactions.open().size();
+        return continues
+                && !revives
+                && segment.endOffset() <= target.offsets().endOffset()
+                && IntactBatches.areAll(files, segment);
     }
 
     /** Continues with a segment of the old log. */
@@ -116,7 +155,8 @@ final class RebuiltLog implements Closeable {
     }
 
     /** Appends a batch. Only the first one may begin before the end offset. */
-    void append(ByteBuffer batch) throws IOException {
+ void append(ByteBuffer batch) throws IOException {
+ requireWanted();
         if (writer != null && writer.segment().sizeBytes() + batch.limit() > target.segmentBytes()) {
             endSegment(endOffset);
         }
@@ -138,7 +178,7 @@ final class RebuiltLog implements Closeable {
         if (BatchBytes.leavesGap(endOffset, batch)) {
             gapsEnd = BatchFormat.endOffsetAt(batch, 0);
         }
-        epochs = batch.getLong(0) < knownEpochsEnd ? epochs : epochs.plus(batch);
+        epochs = batch.getLong(0) < old.endOffset() ? epochs : epochs.plus(batch);
         transactions = transactions.plus(batch);
         endOffset = BatchFormat.endOffsetAt(batch, 0);
     }
@@ -165,15 +205,44 @@ final class RebuiltLog implements Closeable {
         }
     }
 
-    /** The manifest of the result. Compaction begins again, because other replicas may have kept older records. */
-    Manifest finish(long startOffset) {
+    /**
+     * Replaces the old log durably, unless this is a dry run. Compaction begins again, because other replicas may have
+     * kept older records.
+     *
+     * @param keepsOld whether the trash keeps the replaced segments
+     */
+    void install(boolean keepsOld) throws IOException {
+        if (target.dryRun()) {
+            return;
+        }
+        requireWanted();
         written.clear();
         long content = 0;
         for (var segment : segments) {
             content = 31 * content + segment.content().checksum();
         }
-        return new Manifest(0, segments, epochs.before(endOffset), 0, hasGaps, ofOld.rewritten(gapsEnd, content))
-                .startingAt(startOffset);
+        var expirations = old.expirations().rewritten(gapsEnd, content);
+        var rebuilt = new Manifest(0, segments, epochs.before(endOffset), 0, hasGaps, expirations).startingAt(startOffset);
+        var replaced = files.list().stream().filter(name -> !rebuilt.names(name)).toList();
+        for (var name : replaced) {
+            // Keep the copy before the commit: after a crash, the next start would discard the replaced files.
+            var file = name.log(files.directory());
+            if (keepsOld && Files.isRegularFile(file) && Files.size(file) > 0) {
+                files.trash().keepCopy(file, "a salvage replaces the segment");
+            }
+        }
+        new Commit(files, null, rebuilt).run();
+        DurableFiles.delete(unfinished());
+        for (var name : replaced) {
+            files.discard(name, 0);
+        }
+        DurableFiles.syncDirectory(files.directory());
+    }
+
+    private void requireWanted() throws IOException {
+        if (target.cancelled().getAsBoolean()) {
+            throw new ClosedChannelException();
+        }
     }
 
     @Override
