@@ -108,7 +108,7 @@ public record LogView(LogFiles files, Manifest manifest, long highWatermark, lon
             }
             if (batch.sizeBytes() > request.bytesMax() - bytes && (bytes > 0 || !request.atLeastOneBatch())) {
                 // As in Kafka, the start of this batch fills the response, so that it reaches fetch.min.bytes.
-                bytes = bytes > 0 && reader.reaches(position + request.bytesMax()) ? request.bytesMax() : bytes;
+                bytes = bytes > 0 && reader.reaches(batch, position + request.bytesMax()) ? request.bytesMax() : bytes;
                 return false;
             }
             reader.verify(batch);

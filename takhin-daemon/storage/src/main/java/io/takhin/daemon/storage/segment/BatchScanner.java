@@ -115,9 +115,12 @@ public final class BatchScanner implements Closeable {
                         + " do not match their checksum");
     }
 
-    boolean reaches(long position) throws IOException {
-        return position <= windowStart + window.limit()
-                || position <= descriptor().channel().size();
+    boolean canRead(long from, long to) throws IOException {
+        long at = from;
+        while (at < to && bytes(at, 1).hasRemaining()) {
+            at = windowStart + window.limit();
+        }
+        return at >= to;
     }
 
     RecordSlice slice(long position, int bytes) throws IOException {

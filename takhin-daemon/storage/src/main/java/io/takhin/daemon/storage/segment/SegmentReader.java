@@ -139,9 +139,9 @@ public final class SegmentReader implements Closeable {
         return before(number);
     }
 
-    /** Whether the file has bytes up to a position, whatever they are. */
-    public boolean reaches(long position) throws IOException {
-        return scanner.reaches(position);
+    /** Whether the bytes from the start of a batch to a position can be read, whatever they are. */
+    public boolean reaches(Batch batch, long position) throws IOException {
+        return scanner.canRead(batch.position(), position);
     }
 
     /** A verified copy of a batch. */
