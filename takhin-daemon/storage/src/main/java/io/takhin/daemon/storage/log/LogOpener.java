@@ -69,14 +69,14 @@ public record LogOpener(Time time, Executor background) {
                 .toList()) {
             verifyEnd(log, segment);
         }
-        if (files.damage().isEmpty() && found.endOffset() >= endOffsetMin) {
-            discard(
-                    files,
-                    files.list().stream().filter(name -> !found.names(name)).toList(),
-                    tooLong,
-                    tail != null);
-        } else if (tail != null && found.endOffset() >= endOffsetMin) {
-            removeLostTail(files, found, tooLong);
+        boolean intact = files.damage().isEmpty();
+        if (found.endOffset() >= endOffsetMin && (intact || tail != null)) {
+            // A damaged log loses only what follows it: appends will reuse those offsets, so it must never be a tail.
+            var unnamed = files.list().stream()
+                    .filter(name -> intact ? !found.names(name) : name.baseOffset() >= found.endOffset())
+                    .toList();
+            tooLong.removeIf(files::isDamaged);
+            discard(files, unnamed, tooLong, tail != null);
         }
         return log;
     }
@@ -92,21 +92,6 @@ public record LogOpener(Time time, Executor background) {
         } catch (SegmentException e) {
             // The damage has been reported, and appends begin a new segment.
         }
-    }
-
-    /**
-     * Removes the batches that follow a damaged log. Appends will reuse their offsets, so they must never be taken for
-     * the log's tail.
-     */
-    private static void removeLostTail(LogFiles files, Manifest manifest, List<Segment> tooLong) throws IOException {
-        var later = files.list().stream()
-                .filter(name -> name.baseOffset() >= manifest.endOffset())
-                .toList();
-        discard(
-                files,
-                later,
-                tooLong.stream().filter(segment -> !files.isDamaged(segment)).toList(),
-                true);
     }
 
     /**

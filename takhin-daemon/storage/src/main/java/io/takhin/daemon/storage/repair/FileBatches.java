@@ -57,10 +57,12 @@ final class FileBatches implements Closeable {
         return last;
     }
 
-    /** Reads all remaining batches, and returns the offset after the last one. */
-    long readToEnd() throws IOException {
-        var _ = after(Long.MAX_VALUE);
-        return endOffset;
+    /** The offset after the last valid batch of a file that may have gaps. */
+    static long endOf(LogFiles files, SegmentName name, long endOffsetMax) throws IOException {
+        try (var batches = new FileBatches(files, name, endOffsetMax, true)) {
+            var _ = batches.after(Long.MAX_VALUE);
+            return batches.endOffset;
+        }
     }
 
     private Optional<ByteBuffer> next() throws IOException {

@@ -46,7 +46,7 @@ final class RebuiltLog implements Closeable {
     private Transactions transactions = Transactions.NONE;
     private @Nullable SegmentWriter writer;
     private long endOffset;
-    private boolean hasGaps;
+    
     
 
     
@@ -71,7 +71,7 @@ final class RebuiltLog implements Closeable {
         this.epochs = old.epochs();
         
         this.endOffset = startOffset;
-        this.hasGaps = old.hasGaps();
+        
         
     }
 
@@ -173,7 +173,7 @@ final class RebuiltLog implements Closeable {
             }
             writer.append(batch);
         }
-        hasGaps |= BatchBytes.leavesGap(endOffset, batch);
+        
         hasRecords |= !BatchBytes.isFiller(batch);
         if (BatchBytes.leavesGap(endOffset, batch)) {
             gapsEnd = BatchFormat.endOffsetAt(batch, 0);
@@ -222,7 +222,7 @@ final class RebuiltLog implements Closeable {
             content = 31 * content + segment.content().checksum();
         }
         var expirations = old.expirations().rewritten(gapsEnd, content);
-        var rebuilt = new Manifest(0, segments, epochs.before(endOffset), 0, hasGaps, expirations).startingAt(startOffset);
+        var rebuilt = new Manifest(0, segments, epochs.before(endOffset), 0, old.hasGaps() || gapsEnd > 0, expirations).startingAt(startOffset);
         var replaced = files.list().stream().filter(name -> !rebuilt.names(name)).toList();
         for (var name : replaced) {
             // Keep the copy before the commit: after a crash, the next start would discard the replaced files.

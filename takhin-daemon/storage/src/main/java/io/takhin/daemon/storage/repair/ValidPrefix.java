@@ -58,7 +58,7 @@ public final class ValidPrefix {
             long expectedEnd = nextBase == null ? offsets.endOffset() : nextBase;
             // Only the last file may continue after its expected end, with records that the caller does not need.
             allowsGaps =
-                    allowsGaps && endOf(files, name, nextBase == null ? expectedEnd : Long.MAX_VALUE) == expectedEnd;
+                    allowsGaps && FileBatches.endOf(files, name, nextBase == null ? expectedEnd : Long.MAX_VALUE) == expectedEnd;
             try (var batches = new FileBatches(files, name, expectedEnd, allowsGaps)) {
                 for (var next = batches.after(end); next.isPresent(); next = batches.after(end)) {
                     var batch = next.get();
@@ -104,9 +104,5 @@ public final class ValidPrefix {
                 && !FileBatches.beginsAsExpected(files, manifest.segments().get(manifest.indexOf(name.baseOffset())));
     }
 
-    private static long endOf(LogFiles files, SegmentName name, long endOffsetMax) throws IOException {
-        try (var batches = new FileBatches(files, name, endOffsetMax, true)) {
-            return batches.readToEnd();
-        }
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage.segment;
 
+import io.takhin.common.error.FileErrors;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.OfflineCause;
 import java.io.IOException;
@@ -43,11 +44,7 @@ public final class SegmentException extends DamagedLogException {
 
     /** Describes a failure to read a file, as the rest of a sentence that begins with the file. */
     public static String problem(IOException failure) {
-        return switch (failure) {
-            case NoSuchFileException _ -> "is missing";
-            case AccessDeniedException _ -> "can't be read: permission denied";
-            default -> "can't be read: " + failure.getMessage();
-        };
+        return failure instanceof NoSuchFileException ? "is missing" : "can't be read: " + FileErrors.reason(failure);
     }
 
     /** The base offset of the segment. */
