@@ -1,5 +1,10 @@
 package org.apache.ratis.server.raftlog.segmented;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import org.apache.ratis.util.SizeInBytes;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -40,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs random histories on a real Raft log, with stops, kills and power losses, and with a fault in any one file each
+ * Runs random histories on a real Raft log, with stops, kills, power losses, failed syncs and read errors, and with a fault in any one file each
  * time. After the recovery the log has everything that it has acknowledged, or refuses every candidate that lacks any.
  *
  * <p>The histories change the members. At every step of a replay or a repair, the configuration that the replica uses
@@ -62,8 +67,10 @@ class LostEntriesTest {
         CUT,
         FLIPPED,
         ZEROED,
-        OLDER
-    }
+ OLDER,
+ /** A block is replaced by one of any file of the log, from the same or another position. */
+ MISDIRECTED
+ }
 
     @TempDir
     private Path directory;
@@ -101,8 +108,14 @@ class LostEntriesTest {
             for (int steps = 1 + random.nextInt(8); steps > 0; steps--) {
                 step();
             }
+            if (random.nextInt(3) == 0) {
+                failSyncAndRestart();
+            }
             var stop = pick(List.of(Stop.values()));
             stop(stop);
+            if (random.nextInt(3) == 0) {
+                failToRead(pick(List.copyOf(read().keySet())));
+            }
             var fault = pick(List.of(Fault.values()));
             // A lost write and an outdated mark look like a log that ends there.
             fault = fault == Fault.OLDER && stop.compareTo(Stop.POWER_LOSS) >= 0 ? Fault.NONE : fault;
@@ -319,6 +332,57 @@ class LostEntriesTest {
                 versions.computeIfAbsent(file, _ -> new ArrayList<>()).add(bytes));
     }
 
+    /**
+     * The sync of an entry fails and the process exits. The entry stays in the page cache, so the next start counts it.
+     * The power then fails, which loses the entry unless the start has written it again.
+     */
+    private void failSyncAndRestart() throws IOException {
+        var mark = Files.readAllBytes(LogMark.file(current));
+        entries.add(nextEntry());
+        log.appendEntry(entries.getLast()).join();
+        stop(Stop.KILL);
+        Files.write(LogMark.file(current), mark);
+        var file = openSegment();
+        Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+        assertEquals(Optional.empty(), RaftLogRecovery.run(current, 0, snapshot, directory, false));
+        boolean written = Files.getLastModifiedTime(file).toMillis() > 0;
+        open();
+        assertEquals(acknowledged(), log.guard().last());
+        stop(Stop.KILL);
+        if (!written) {
+            int end = (int) SegmentScan.of(file, 0, -1, SizeInBytes.ONE_MB, _ -> {}).toByte();
+            var bytes = Files.readAllBytes(file);
+            Arrays.fill(bytes, end - SegmentFixture.bytes(entries.getLast()), bytes.length, (byte) 0);
+            Files.write(file, bytes);
+        }
+        assertEquals(Optional.empty(), RaftLogRecovery.run(current, 0, snapshot, directory, false), "a failed sync");
+        open();
+    }
+
+    private Path openSegment() throws IOException {
+        return read().keySet().stream()
+                .filter(file -> file.toString().contains("inprogress"))
+                .findAny()
+                .orElseThrow();
+    }
+
+    /** A start that can't read a file names it and changes nothing. The error is gone at the next start. */
+    private void failToRead(Path file) throws IOException {
+        // Reads fail with EISDIR and EIO. Segments are read only up to their size, and the others only if regular.
+        var unreadable = SegmentScan.isSegment(file) ? directory : Path.of("/proc/self/mem");
+        if (!Files.exists(unreadable) || file.equals(LogMark.file(current))) {
+            return;
+        }
+        var before = read();
+        var aside = Files.move(file, directory.resolve("aside"));
+        Files.createSymbolicLink(file, unreadable);
+        var failure = assertThrows(IOException.class, () -> RaftLogRecovery.run(current, 0, snapshot, directory, false));
+        Files.move(aside, file, StandardCopyOption.REPLACE_EXISTING);
+        assertTrue(failure.getMessage().contains(file.toString()), failure::toString);
+        assertEquals(before.keySet(), read().keySet());
+        read().forEach((each, bytes) -> assertArrayEquals(before.get(each), bytes, each::toString));
+    }
+
     private void stop(Stop stop) throws IOException {
         var files = read();
         log.close();
@@ -362,6 +426,17 @@ class LostEntriesTest {
             case CUT -> Files.write(file, Arrays.copyOf(bytes, at));
             case ZEROED -> Files.write(file, Arrays.copyOf(Arrays.copyOf(bytes, at), bytes.length));
             case OLDER -> Files.write(file, pick(versions.getOrDefault(file, List.of(bytes))));
+            case MISDIRECTED -> {
+                var source = pick(List.copyOf(read().values()));
+                int blockBytes = 1 << random.nextInt(5, 13);
+                int to = at - at % blockBytes;
+                int from = random.nextBoolean() && to < source.length
+                        ? to
+                        : random.nextInt(1 + Math.min(source.length, 10_000) / blockBytes) * blockBytes;
+                System.arraycopy(
+                        source, from, bytes, to, Math.min(blockBytes, Math.min(source.length - from, bytes.length - to)));
+                Files.write(file, bytes);
+            }
             case FLIPPED -> {
                 bytes[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
                 Files.write(file, bytes);
