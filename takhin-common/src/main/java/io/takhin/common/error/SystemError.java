@@ -1,11 +1,11 @@
 package io.takhin.common.error;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.charset.Charset;
-import java.lang.foreign.ValueLayout;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.Linker;
 import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
 /**
@@ -21,8 +21,8 @@ public enum SystemError {
     PROCESS_FILE_LIMIT(24, "Too many open files"),
     /** ENFILE. */
     SYSTEM_FILE_LIMIT(23, "Too many open files in system"),
-/** EPIPE. */
-BROKEN_PIPE(32, "Broken pipe");
+    /** EPIPE. */
+    BROKEN_PIPE(32, "Broken pipe");
 
     /** The C library also uses this text if it can't open its translations. */
     private final String untranslated;

@@ -20,7 +20,7 @@ public final class DurableFiles {
 
     private static final int REWRITE_BYTES = 64 << 10;
 
- private DurableFiles() {}
+    private DurableFiles() {}
 
     /** Syncs a directory: files created in it, renamed into it or deleted from it survive a power loss. */
     public static void syncDirectory(Path directory) throws IOException {

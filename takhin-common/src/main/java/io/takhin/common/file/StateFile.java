@@ -100,7 +100,7 @@ public record StateFile<T extends Record>(
             return Optional.empty();
         }
         // The sync of the newest copy may have been interrupted, or may have failed.
- DurableFiles.rewrite(newest.file, 0, BYTES_MAX);
+        DurableFiles.rewrite(newest.file, 0, BYTES_MAX);
         store(copies.getFirst().file, newest.sequence, newest.json);
         return Optional.of(copies.getFirst().file);
     }

@@ -40,9 +40,8 @@ class SystemErrorTest {
         // Given
         var locale = language + "." + charset;
         assumeTrue(Files.isExecutable(LOCALEDEF), "localedef is installed");
-        var definition = new ProcessBuilder(
-                        LOCALEDEF.toString(), "-i", language, "-f", charset, locales + "/" + locale)
-                .start();
+        var definition =
+                new ProcessBuilder(LOCALEDEF.toString(), "-i", language, "-f", charset, locales + "/" + locale).start();
         assumeTrue(definition.waitFor() == 0, "the sources of the locales are installed");
         var java = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -1,7 +1,6 @@
 package io.takhin.daemon.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
@@ -117,7 +116,9 @@ final class SimulatedPartition {
     }
 
     private boolean hasForeignBatches() {
-        return faults.contains(FileFaults.Kind.SWAPPED) || faults.contains(FileFaults.Kind.OUTDATED) || faults.contains(FileFaults.Kind.MISDIRECTED);
+        return faults.contains(FileFaults.Kind.SWAPPED)
+                || faults.contains(FileFaults.Kind.OUTDATED)
+                || faults.contains(FileFaults.Kind.MISDIRECTED);
     }
 
     private boolean mayHaveGaps() {
@@ -289,9 +290,9 @@ final class SimulatedPartition {
     }
 
     /** Repairs or salvages a damaged replica. Only a full disk or a failed sync may prevent that. */
- void rebuild() throws IOException {
- // A read error would be new damage, which the dry run of a salvage has not seen.
- node.disk.resumeReads();
+    void rebuild() throws IOException {
+        // A read error would be new damage, which the dry run of a salvage has not seen.
+        node.disk.resumeReads();
         rebuilding = true;
         behind = true;
         try {

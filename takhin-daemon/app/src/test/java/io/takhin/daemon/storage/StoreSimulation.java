@@ -1,9 +1,7 @@
 package io.takhin.daemon.storage;
 
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
@@ -13,6 +11,8 @@ import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.storage.disk.FileFaults;
 import io.takhin.daemon.storage.disk.MemoryDisk;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,7 +35,7 @@ final class StoreSimulation {
     private final Map<PartitionId, SimulatedPartition> partitions = new LinkedHashMap<>();
     private final FileFaults faults;
     private final boolean damagesLogs;
- private int faultsLeft;
+    private int faultsLeft;
     private boolean running;
 
     /** What can happen to a running node, and how often. */
@@ -74,7 +74,7 @@ final class StoreSimulation {
         random = node.random;
         // The synced offsets are what reveals damage to the logs of a standalone node, so only one of both has faults.
         damagesLogs = !(node.standalone && node.oneIn(8));
- faults = new FileFaults(damagesLogs ? node.logs : node.meta, random);
+        faults = new FileFaults(damagesLogs ? node.logs : node.meta, random);
         faultsLeft = random.nextInt(5) * random.nextInt(1, 4);
         for (int number = node.oneIn(3) ? 0 : 1; number < 2; number++) {
             int segmentBytes = SEGMENT_BYTES.get(random.nextInt(SEGMENT_BYTES.size()));
@@ -214,10 +214,11 @@ final class StoreSimulation {
                     rebuild(partition);
                 }
             }
-            case REMEMBER -> node.disk.withoutReadErrors(() -> {
-                faults.remember();
-                return faults;
-            });
+            case REMEMBER ->
+                node.disk.withoutReadErrors(() -> {
+                    faults.remember();
+                    return faults;
+                });
             case FAULT -> {
                 injectFault();
                 if (node.oneIn(2)) {

@@ -4,10 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.takhin.common.model.TopicId;
+import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.port.log.Isolation;
+import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.storage.disk.FileFaults;
+import io.takhin.daemon.storage.segment.SegmentName;
 import io.takhin.testing.Seeds;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -20,11 +27,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The real store in random histories of appends, transactions, compactions, trims, snapshots, rests and repairs, with a
- * kill, a power loss, a full disk, a failed sync or a read error at any file operation, and with damage to any file or directory.
+ * kill, a power loss, a full disk, a failed sync or a read error at any file operation, and with damage to any file or
+ * directory.
  *
  * <ul>
- *   <li>Every answer equals that of a model. A request fails only if the disk is full, has reported an error, or the log has reported damage.
- *   <li>Crashes, a full disk, failed syncs, and faults in indexes, the partition table or other logs are never reported as damage.
+ *   <li>Every answer equals that of a model. A request fails only if the disk is full, has reported an error, or the
+ *       log has reported damage.
+ *   <li>Crashes, a full disk, failed syncs, and faults in indexes, the partition table or other logs are never reported
+ *       as damage.
  *   <li>A standalone log continues after a failure only with a restart, and is repaired only after a conversion.
  *   <li>A repair restores the model. A salvage loses what its dry run has named, changes the outcome of no other
  *       record, and leaves the same as an intact replica that discards those offsets.
@@ -59,9 +69,9 @@ class StoreSimulationTest {
                 "interrupted",
                 "power loss",
                 "full disk",
-"can't sync",
-"read error",
-"unreadable sector",
+                "can't sync",
+                "read error",
+                "unreadable sector",
                 "damage",
                 "repair",
                 "salvage",
@@ -88,6 +98,25 @@ class StoreSimulationTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void logsEqualTheirModelOrReportDamage() {
         Seeds.byDefault(1, 200).forEach(seed -> new StoreSimulation(seed).run());
+    }
+
+    @Test
+    void aFetchDoesNotEndWithBytesThatCanNotBeRead() throws IOException {
+        // Given a second batch with an unreadable sector, far from its header
+        var node = new SimulatedNode(1, false);
+        var topic = new TopicState(new TopicId(7, 7), "t", List.of(0), 1, new TreeMap<>(), 0, null);
+        node.newStore();
+        node.store().place(topic, List.of(topic.partition(0)));
+        var log = node.store().replica(topic.partition(0)).orElseThrow();
+        TestStore.commit(log, 0, TestStore.batch("first"));
+        TestStore.commit(log, 0, TestStore.batch("x".repeat(5000)));
+        node.disk.makeUnreadable(new SegmentName(0, 0).log(node.logs.resolve(topic.id() + "/t-0")), 2000);
+
+        // When
+        var result = TestStore.done(log.read(new ReadRequest(0, 4000, true, Isolation.READ_UNCOMMITTED)));
+
+        // Then
+        assertEquals(1, LogOracle.batches(result).size());
     }
 
     @Test

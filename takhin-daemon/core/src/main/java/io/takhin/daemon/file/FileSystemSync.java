@@ -1,9 +1,9 @@
 package io.takhin.daemon.file;
 
-import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,9 +24,9 @@ public final class FileSystemSync implements AutoCloseable {
     private final int descriptor;
 
     /** The first failure. Guarded by {@code this}. */
- private @Nullable IOException failure;
+    private @Nullable IOException failure;
 
- private FileSystemSync(Path directory, int descriptor) {
+    private FileSystemSync(Path directory, int descriptor) {
         this.directory = directory;
         this.descriptor = descriptor;
     }

@@ -1,12 +1,12 @@
 package io.takhin.daemon.direct;
 
-import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.common.net.BytePool;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.log.OfflineCause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,8 +144,8 @@ final class AppendWorker {
             return;
         }
         long endOffset = partition.log().endOffset();
- try {
- switch (state.append(partition, append.request())) {
+        try {
+            switch (state.append(partition, append.request())) {
                 case Outcome.Done<Appended>(var appended) -> appended(append, appended);
                 case Outcome.Rejected<Appended> rejected -> answer(append, rejected);
                 case Outcome.Unknown<Appended> unknown -> answer(append, unknown);

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -93,7 +92,7 @@ record CommandSegment(Path path, long firstIndex) {
      * bytes are written again, because after a failed sync Linux may have them only in its cache.
      */
     void truncate(long size) throws IOException {
-        
+
         try (var out = FileChannel.open(path, StandardOpenOption.WRITE)) {
             if (out.size() > size) {
                 LOG.atWarn()
@@ -102,8 +101,8 @@ record CommandSegment(Path path, long firstIndex) {
                         .log("Removing an incomplete frame from the end of the command log");
             }
             out.truncate(size);
- }
- DurableFiles.rewrite(path, 0, size);
+        }
+        DurableFiles.rewrite(path, 0, size);
     }
 
     /**

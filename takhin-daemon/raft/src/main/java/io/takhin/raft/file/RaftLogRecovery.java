@@ -16,7 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the files of a replica for its start. It records a {@link SuspectedLoss} if acknowledged entries may be
- * missing, and then reduces the log to the entries that continue the snapshot; a leader sends the others again. Entries whose sync it can't prove are written again. Files that it replaces stay in {@code damaged} until the next, unrelated damage. After a crash it can be repeated.
+ * missing, and then reduces the log to the entries that continue the snapshot; a leader sends the others again. Entries
+ * whose sync it can't prove are written again. Files that it replaces stay in {@code damaged} until the next, unrelated
+ * damage. After a crash it can be repeated.
  */
 public final class RaftLogRecovery {
 

@@ -8,9 +8,9 @@ import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.Manifest;
 import io.takhin.daemon.storage.repair.IntactBatches;
+import io.takhin.daemon.storage.repair.RebuildTarget;
 import io.takhin.daemon.storage.repair.Repair;
 import io.takhin.daemon.storage.repair.Salvage;
-import io.takhin.daemon.storage.repair.RebuildTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -52,8 +52,8 @@ record LogRepairs(LogSlot slot) {
 
     private LogLoss salvage(RebuildTarget target, List<ReplicaStore.Batches> others, Predicate<LogLoss> accepts)
             throws IOException {
-        LogSlot.FileOperation<LogLoss> salvage = (files, manifest) ->
-                Salvage.run(files, manifest.orElse(Manifest.EMPTY), target, others, accepts);
+        LogSlot.FileOperation<LogLoss> salvage =
+                (files, manifest) -> Salvage.run(files, manifest.orElse(Manifest.EMPTY), target, others, accepts);
         if (target.dryRun()) {
             return slot.examine(salvage);
         }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage;
 
+import io.takhin.common.error.FileErrors;
 import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
@@ -86,10 +87,12 @@ final class SyncedOffsets {
                             new Entry(new OffsetRange(entry.getLong(), entry.getLong()), entry.getInt()));
                 }
             }
+        } catch (IOException e) {
+            throw FileErrors.naming(file, e);
         }
         entries.keySet().removeIf(exists.negate());
         // The previous process may have left entries, or a new file, without a successful sync.
- DurableFiles.rewrite(file, 0, bytes);
+        DurableFiles.rewrite(file, 0, bytes);
         DurableFiles.syncParent(file);
     }
 

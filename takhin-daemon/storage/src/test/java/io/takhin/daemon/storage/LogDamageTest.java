@@ -34,9 +34,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,6 +88,34 @@ class LogDamageTest {
         // Then
         assertEquals(written, everything());
         assertEquals(BATCHES, append(store.log(topic), batch("new")).baseOffset());
+        store.close();
+    }
+
+    @Test
+    void rebuildsAnIndexThatBeginsWithABlockOfAnotherPartition() throws Exception {
+        // Given one partition with aborted and one with committed transactions
+        var pay = store.create("pay", 2, Map.of());
+        for (int n = 0; n < 180; n++) {
+            for (int partition = 0; partition < 2; partition++) {
+                var outcome = partition == 0 ? ControlRecordType.ABORT : ControlRecordType.COMMIT;
+                TestStore.commit(store.log(pay, partition), 0, TestStore.transactional(7, n, "value"));
+                TestStore.commit(store.log(pay, partition), 0, TestStore.marker(7, outcome));
+            }
+        }
+        store.stop();
+        var index = store.segment(pay, 0, ".txns");
+        var intact = Files.readAllBytes(index);
+        var foreign =
+                Files.readAllBytes(store.directory(pay).resolveSibling("pay-1").resolve(index.getFileName()));
+
+        // When
+        Files.write(index, Arrays.copyOf(foreign, 4096), StandardOpenOption.WRITE);
+        store.reopen();
+        var first = TestStore.done(store.log(pay).read(new ReadRequest(0, 1, true, Isolation.READ_COMMITTED)));
+
+        // Then
+        assertEquals(1, first.aborted().size());
+        assertArrayEquals(intact, Arrays.copyOf(Files.readAllBytes(index), intact.length));
         store.close();
     }
 

@@ -72,6 +72,23 @@ class SyncedOffsetsTest {
         assertEquals(List.of(9L, 5L, 5L), firstThree());
     }
 
+    @Test
+    void ignoresAnEarlierEntryInThePlaceOfALaterOne() throws IOException {
+        // Given
+        set(1, 6);
+        set(1, 7);
+        set(1, 8);
+        var bytes = Files.readAllBytes(file);
+        int entryBytes = bytes.length / (MANY + 3);
+
+        // When
+        System.arraycopy(bytes, MANY * entryBytes, bytes, (MANY + 2) * entryBytes, entryBytes);
+        Files.write(file, bytes);
+
+        // Then
+        assertEquals(List.of(7L, 5L, 5L), firstThree());
+    }
+
     private void set(int partitions, long offset) throws IOException {
         var offsets = open();
         var manifest = Manifest.EMPTY.startingAt(offset);

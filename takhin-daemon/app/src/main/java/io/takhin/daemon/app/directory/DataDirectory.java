@@ -1,7 +1,7 @@
 package io.takhin.daemon.app.directory;
 
-import io.takhin.common.error.SystemError;
 import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.SystemError;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.StateFile;
@@ -75,7 +75,7 @@ public final class DataDirectory implements AutoCloseable {
                 DirectoryFormat.require(path);
             }
             SystemError.load();
-OperatingSystem.current().protectNewFiles();
+            OperatingSystem.current().protectNewFiles();
             createDirectories(path.toAbsolutePath());
             var channel = FileChannel.open(
                     path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);

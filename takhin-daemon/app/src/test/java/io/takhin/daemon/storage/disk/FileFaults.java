@@ -70,7 +70,7 @@ public final class FileFaults {
                 case EMPTIED -> empty(path);
                 case SWAPPED -> swap(path, all);
                 case OUTDATED -> outdate(path);
- case MISDIRECTED -> misdirect(path, all);
+                case MISDIRECTED -> misdirect(path, all);
                 case CUT, ZEROED, FLIPPED -> edit(path, kind);
             };
             if (!changed.isEmpty()) {
@@ -120,7 +120,8 @@ public final class FileFaults {
             return List.of();
         }
         // A block of the same format at the same position is the hardest to recognize.
-        var other = any(all.stream().filter(each -> type(each).equals(type(path))).toList());
+        var other =
+                any(all.stream().filter(each -> type(each).equals(type(path))).toList());
         var source = Files.readAllBytes(other);
         var bytes = Files.readAllBytes(path);
         int blockBytes = 1 << random.nextInt(5, 13);

@@ -24,8 +24,7 @@ public enum OfflineCause {
             if (cause instanceof DamagedLogException) {
                 return DAMAGED;
             }
-            if (cause instanceof NoRoomForCopyException
-                    || (cause instanceof IOException && isFull(cause))) {
+            if (cause instanceof NoRoomForCopyException || (cause instanceof IOException && isFull(cause))) {
                 return DISK_FULL;
             }
             root = cause;
@@ -36,7 +35,8 @@ public enum OfflineCause {
     /** Whether a failure says nothing about the disk: the file was closed meanwhile, or too many are open. */
     public static boolean isOfProcess(Throwable failure) {
         return failure instanceof ClosedChannelException
-                || SystemError.PROCESS_FILE_LIMIT.isReportedBy(failure) || SystemError.SYSTEM_FILE_LIMIT.isReportedBy(failure);
+                || SystemError.PROCESS_FILE_LIMIT.isReportedBy(failure)
+                || SystemError.SYSTEM_FILE_LIMIT.isReportedBy(failure);
     }
 
     private static boolean isFull(Throwable failure) {

@@ -1,6 +1,5 @@
 package io.takhin.daemon.storage.log;
 
-import java.nio.file.Files;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.record.Expirations;
@@ -18,6 +17,7 @@ import io.takhin.daemon.storage.segment.SegmentWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.takhin.daemon.storage.log;
 
-import java.nio.file.Files;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.file.FileSystemSync;
 import io.takhin.daemon.file.OperatingSystem;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;

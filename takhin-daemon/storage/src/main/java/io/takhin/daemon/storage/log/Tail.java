@@ -11,7 +11,8 @@ import java.nio.file.Files;
 
 /**
  * The batches that were appended after the stored manifest. A replica discards them, because its Raft log has them too.
- * A standalone node has no other copy, so it keeps those that continue the log without a gap and in the same leader epoch. Those that are not known to be synced are written again, because their sync may have failed.
+ * A standalone node has no other copy, so it keeps those that continue the log without a gap and in the same leader
+ * epoch. Those that are not known to be synced are written again, because their sync may have failed.
  *
  * @param endOffset the offset up to which the log is known to have been synced
  * @param checksum the {@link Manifest#checksum} at that offset
@@ -42,7 +43,7 @@ public record Tail(long endOffset, int checksum) {
     private Manifest followActive(LogFiles files, Manifest start, long nowMs) throws IOException {
         var log = start;
         boolean valid = true;
- long syncedBytes = log.segments().getLast().sizeBytes();
+        long syncedBytes = log.segments().getLast().sizeBytes();
         var file = files.file(log.segments().getLast().name());
         try (var scanner = new BatchScanner(file, Files.isRegularFile(file.path()) ? Files.size(file.path()) : 0)) {
             for (long at = syncedBytes; ; ) {
@@ -63,7 +64,7 @@ public record Tail(long endOffset, int checksum) {
                             + " do not match their checksum");
                 }
                 at += BatchFormat.sizeAt(header, 0);
- syncedBytes = wasSynced ? at : syncedBytes;
+                syncedBytes = wasSynced ? at : syncedBytes;
             }
         }
         if (!valid && log.endOffset() < endOffset) {
@@ -71,7 +72,8 @@ public record Tail(long endOffset, int checksum) {
             throw new DamagedLogException(file.path() + " is damaged, and the manifest does not describe it");
         }
         if (log.endOffset() > Math.max(endOffset, start.endOffset())) {
-            DurableFiles.rewrite(file.path(), syncedBytes, log.segments().getLast().sizeBytes());
+            DurableFiles.rewrite(
+                    file.path(), syncedBytes, log.segments().getLast().sizeBytes());
         }
         return log;
     }

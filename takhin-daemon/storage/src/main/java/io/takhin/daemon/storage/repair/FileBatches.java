@@ -49,7 +49,7 @@ final class FileBatches implements Closeable {
     }
 
     /** The first batch that ends after an offset. The offsets of the calls must not decrease. */
- Optional<ByteBuffer> after(long offset) throws IOException {
+    Optional<ByteBuffer> after(long offset) throws IOException {
         while (!ended && (last.isEmpty() || endOffset <= offset)) {
             last = IntactBatches.unlessDamaged(this::next).orElse(Optional.empty());
             ended = last.isEmpty();

@@ -1,10 +1,10 @@
 package io.takhin.daemon.storage.repair;
 
-import io.takhin.daemon.storage.segment.BatchScanner;
 import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.Manifest;
+import io.takhin.daemon.storage.segment.BatchScanner;
 import io.takhin.daemon.storage.segment.Segment;
 import io.takhin.daemon.storage.segment.SegmentException;
 import java.io.ByteArrayOutputStream;
@@ -20,7 +20,7 @@ public final class IntactBatches {
 
     private static final int READ_BYTES = 1 << 20;
 
- private IntactBatches() {}
+    private IntactBatches() {}
 
     /** Receives intact batches in the order of their offsets. */
     @FunctionalInterface

@@ -3,13 +3,11 @@ package io.takhin.daemon.storage.repair;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
-import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.Manifest;
 import io.takhin.daemon.storage.log.ManifestFile;
 import io.takhin.daemon.storage.log.Trash;
-import io.takhin.daemon.storage.segment.BatchScanner;
 import io.takhin.daemon.storage.segment.SegmentName;
 import java.io.Closeable;
 import java.io.IOException;
@@ -31,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * prefix of each file. The manifest may be missing. Changes nothing; not thread-safe.
  */
 public final class KeptLog implements Closeable {
-
-    
 
     private final LogFiles files;
     private final Manifest manifest;
@@ -113,8 +109,6 @@ public final class KeptLog implements Closeable {
                 .or(() -> next);
     }
 
-    
-
     private Optional<ByteBuffer> readFiles(long offset) throws IOException {
         while (true) {
             var batch = current == null ? Optional.<ByteBuffer>empty() : current.after(offset);
@@ -142,9 +136,9 @@ public final class KeptLog implements Closeable {
         var found = new ArrayList<>(problems);
         for (var segment : manifest.segments()) {
             if (!IntactBatches.areAll(files, segment)) {
-                    found.add(segment.name().log(directory()) + ", with offsets " + segment.baseOffset() + " to "
-                            + (segment.endOffset() - 1) + ", is damaged or missing");
-}
+                found.add(segment.name().log(directory()) + ", with offsets " + segment.baseOffset() + " to "
+                        + (segment.endOffset() - 1) + ", is damaged or missing");
+            }
         }
         return found;
     }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** The batches that the manifest of a replica confirms, fetched in chunks. Not thread-safe. */
-final class PeerBatches  {
+final class PeerBatches {
 
     private final ReplicaStore.Batches peer;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
@@ -22,7 +22,7 @@ final class PeerBatches  {
     }
 
     /** The first batch that ends after an offset. The offsets of the calls must not decrease. */
- Optional<ByteBuffer> after(long offset) throws IOException {
+    Optional<ByteBuffer> after(long offset) throws IOException {
         if (!ended && !skipTo(offset)) {
             var copied = peer.from(offset);
             chunk = copied.bytes().slice();

@@ -1,10 +1,8 @@
 package io.takhin.daemon.storage.repair;
 
-import java.nio.channels.ClosedChannelException;
-import io.takhin.daemon.storage.log.Commit;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.record.BatchFormat;
-import io.takhin.common.record.Expirations;
+import io.takhin.daemon.storage.log.Commit;
 import io.takhin.daemon.storage.log.LeaderEpochs;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.Manifest;
@@ -16,6 +14,7 @@ import io.takhin.daemon.storage.segment.Transactions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +26,8 @@ import org.pcollections.TreePVector;
 
 /**
  * The segments of a log that is being rebuilt: old ones that are kept, and new ones. In a dry run it follows offsets
- * and transactions without writing. One commit replaces the manifest, so an interrupted rebuild has changed nothing. Nothing else may change the log meanwhile. Closing it before {@link #install} deletes the new files. Not thread-safe.
+ * and transactions without writing. One commit replaces the manifest, so an interrupted rebuild has changed nothing.
+ * Nothing else may change the log meanwhile. Closing it before {@link #install} deletes the new files. Not thread-safe.
  */
 final class RebuiltLog implements Closeable {
 
@@ -36,20 +36,16 @@ final class RebuiltLog implements Closeable {
 
     private final LogFiles files;
     private final Manifest old;
- private final long startOffset;
- private final int version;
+    private final long startOffset;
+    private final int version;
     private final RebuildTarget target;
     private final List<SegmentName> written = new ArrayList<>();
     private PVector<Segment> segments = TreePVector.empty();
     private LeaderEpochs epochs;
-    
+
     private Transactions transactions = Transactions.NONE;
     private @Nullable SegmentWriter writer;
     private long endOffset;
-    
-    
-
-    
 
     private boolean hasRecords;
 
@@ -57,9 +53,12 @@ final class RebuiltLog implements Closeable {
     private long gapsEnd;
 
     RebuiltLog(LogFiles files, Manifest old, RebuildTarget target) throws IOException {
- this.files = files;
- this.old = old;
- this.startOffset = Math.clamp(old.startOffset(), target.offsets().startOffset(), target.offsets().endOffset());
+        this.files = files;
+        this.old = old;
+        this.startOffset = Math.clamp(
+                old.startOffset(),
+                target.offsets().startOffset(),
+                target.offsets().endOffset());
         this.version = 1
                 + Stream.concat(
                                 files.list().stream().filter(name -> Files.exists(name.log(files.directory()))),
@@ -69,10 +68,8 @@ final class RebuiltLog implements Closeable {
                         .orElse(0);
         this.target = target;
         this.epochs = old.epochs();
-        
+
         this.endOffset = startOffset;
-        
-        
     }
 
     /**
@@ -155,8 +152,8 @@ final class RebuiltLog implements Closeable {
     }
 
     /** Appends a batch. Only the first one may begin before the end offset. */
- void append(ByteBuffer batch) throws IOException {
- requireWanted();
+    void append(ByteBuffer batch) throws IOException {
+        requireWanted();
         if (writer != null && writer.segment().sizeBytes() + batch.limit() > target.segmentBytes()) {
             endSegment(endOffset);
         }
@@ -173,7 +170,7 @@ final class RebuiltLog implements Closeable {
             }
             writer.append(batch);
         }
-        
+
         hasRecords |= !BatchBytes.isFiller(batch);
         if (BatchBytes.leavesGap(endOffset, batch)) {
             gapsEnd = BatchFormat.endOffsetAt(batch, 0);
@@ -222,8 +219,10 @@ final class RebuiltLog implements Closeable {
             content = 31 * content + segment.content().checksum();
         }
         var expirations = old.expirations().rewritten(gapsEnd, content);
-        var rebuilt = new Manifest(0, segments, epochs.before(endOffset), 0, old.hasGaps() || gapsEnd > 0, expirations).startingAt(startOffset);
-        var replaced = files.list().stream().filter(name -> !rebuilt.names(name)).toList();
+        var rebuilt = new Manifest(0, segments, epochs.before(endOffset), 0, old.hasGaps() || gapsEnd > 0, expirations)
+                .startingAt(startOffset);
+        var replaced =
+                files.list().stream().filter(name -> !rebuilt.names(name)).toList();
         for (var name : replaced) {
             // Keep the copy before the commit: after a crash, the next start would discard the replaced files.
             var file = name.log(files.directory());

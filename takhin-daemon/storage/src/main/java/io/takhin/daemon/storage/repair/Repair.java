@@ -33,10 +33,13 @@ public final class Repair {
                 }
                 while (out.endOffset() < endOffset) {
                     long offset = out.endOffset();
-                    var batch = own.after(offset).filter(next -> next.getLong(0) <= offset).orElse(null);
+                    var batch = own.after(offset)
+                            .filter(next -> next.getLong(0) <= offset)
+                            .orElse(null);
                     if (batch == null) {
                         batch = peer.after(offset)
-                                .orElseThrow(() -> new IOException("the other replica has no records at offset " + offset));
+                                .orElseThrow(
+                                        () -> new IOException("the other replica has no records at offset " + offset));
                         copied++;
                     }
                     if (BatchBytes.leavesGap(offset, batch) || !out.fits(batch, endOffset)) {

@@ -62,7 +62,8 @@ public final class Salvage {
             int known = lostOutcomes.count();
             try (var out = new RebuiltLog(files, old, writes ? target : target.asDryRun())) {
                 var writer = new SalvageWriter(files, old, target.discarded(), out, lostOutcomes);
-                new Salvage(files, old, peers, out, writer).pass(target.offsets().endOffset());
+                new Salvage(files, old, peers, out, writer)
+                        .pass(target.offsets().endOffset());
                 boolean complete = lostOutcomes.count() == known;
                 if (complete && !accepts.test(writer.loss())) {
                     throw new IOException("more would be lost than was accepted");

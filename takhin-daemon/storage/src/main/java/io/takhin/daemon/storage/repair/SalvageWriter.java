@@ -168,7 +168,8 @@ final class SalvageWriter {
     }
 
     private void follow(Expirations source, ByteBuffer batch) {
-        long from = Math.max(out.endOffset(), lost.isEmpty() ? 0 : lost.getLast().endOffset());
+        long from =
+                Math.max(out.endOffset(), lost.isEmpty() ? 0 : lost.getLast().endOffset());
         follow(source, BatchFormat.endOffsetAt(batch, 0), BatchBytes.leavesGap(from, batch));
     }
 

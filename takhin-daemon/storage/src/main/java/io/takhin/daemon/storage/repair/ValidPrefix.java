@@ -57,8 +57,8 @@ public final class ValidPrefix {
             var nextBase = names.higherKey(name.baseOffset());
             long expectedEnd = nextBase == null ? offsets.endOffset() : nextBase;
             // Only the last file may continue after its expected end, with records that the caller does not need.
-            allowsGaps =
-                    allowsGaps && FileBatches.endOf(files, name, nextBase == null ? expectedEnd : Long.MAX_VALUE) == expectedEnd;
+            allowsGaps = allowsGaps
+                    && FileBatches.endOf(files, name, nextBase == null ? expectedEnd : Long.MAX_VALUE) == expectedEnd;
             try (var batches = new FileBatches(files, name, expectedEnd, allowsGaps)) {
                 for (var next = batches.after(end); next.isPresent(); next = batches.after(end)) {
                     var batch = next.get();
@@ -103,6 +103,4 @@ public final class ValidPrefix {
         return manifest.names(name)
                 && !FileBatches.beginsAsExpected(files, manifest.segments().get(manifest.indexOf(name.baseOffset())));
     }
-
-    
 }

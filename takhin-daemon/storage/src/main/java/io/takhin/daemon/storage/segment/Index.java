@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>file: for each entry, its bytes | u32 CRC-32C of the salt, the previous checksum, its number and its bytes</pre>
  *
- * <p>A reader checks each entry that it uses. The salt and the number tie the entry to its file and position. Because the checksums form a chain, the last one also reveals an older version of the file.
+ * <p>A reader checks each entry that it uses. The salt and the number tie the entry to its file and position. Because
+ * the checksums form a chain, the last one also reveals an older version of the file.
  *
  * @param salt derived from the name under which the file was first written; 0 before that
  * @param stored the number of entries in the file, which may be longer
@@ -53,7 +54,11 @@ public record Index(int entryBytes, int salt, int stored, int checksum, byte[] p
 
     Index plus(byte[] entry) {
         return new Index(
-                entryBytes, salt, stored, checksum, ByteBuffer.allocate(pending.length + entryBytes)
+                entryBytes,
+                salt,
+                stored,
+                checksum,
+                ByteBuffer.allocate(pending.length + entryBytes)
                         .put(pending)
                         .put(entry)
                         .array());
@@ -73,7 +78,9 @@ public record Index(int entryBytes, int salt, int stored, int checksum, byte[] p
         var out = ByteBuffer.allocate((int) positionOf(count));
         // The last three names are those of the topic, the partition and the segment.
         int names = file.getNameCount();
-        int newSalt = salt != 0 ? salt : file.subpath(Math.max(0, names - 3), names).toString().hashCode() | 1;
+        int newSalt = salt != 0
+                ? salt
+                : file.subpath(Math.max(0, names - 3), names).toString().hashCode() | 1;
         int chain = checksum;
         for (int n = 0; n < count; n++) {
             var entry = ByteBuffer.wrap(pending, n * entryBytes, entryBytes);
@@ -90,7 +97,11 @@ public record Index(int entryBytes, int salt, int stored, int checksum, byte[] p
             DurableFiles.writeFully(channel.position(positionOf(stored)), out.flip());
         }
         return new Index(
-                entryBytes, newSalt, stored + count, chain, Arrays.copyOfRange(pending, count * entryBytes, pending.length));
+                entryBytes,
+                newSalt,
+                stored + count,
+                chain,
+                Arrays.copyOfRange(pending, count * entryBytes, pending.length));
     }
 
     private boolean isIn(FileChannel file) {
@@ -110,7 +121,8 @@ public record Index(int entryBytes, int salt, int stored, int checksum, byte[] p
 
     private static int checksum(int salt, int previous, int number, ByteBuffer entry) {
         return Checksums.crc32c(
-                ByteBuffer.allocate(3 * Integer.BYTES).putInt(salt)
+                ByteBuffer.allocate(3 * Integer.BYTES)
+                        .putInt(salt)
                         .putInt(previous)
                         .putInt(number)
                         .flip(),
@@ -119,7 +131,7 @@ public record Index(int entryBytes, int salt, int stored, int checksum, byte[] p
 
     void write(DataOutput out) throws IOException {
         out.writeInt(salt);
-out.writeInt(stored);
+        out.writeInt(stored);
         out.writeInt(checksum);
         out.writeInt(pending.length);
         out.write(pending);
@@ -179,7 +191,8 @@ out.writeInt(stored);
         /** The index with only its first entries. */
         Index first(int count) throws IOException {
             if (count >= stored) {
-                return new Index(entryBytes, salt, stored, checksum, Arrays.copyOf(pending, (count - stored) * entryBytes));
+                return new Index(
+                        entryBytes, salt, stored, checksum, Arrays.copyOf(pending, (count - stored) * entryBytes));
             }
             var _ = get(count);
             int at = load(count);

@@ -4,7 +4,6 @@ import io.takhin.common.error.FileErrors;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.OfflineCause;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 

@@ -107,7 +107,8 @@ public final class SegmentFile {
     }
 
     /**
-     * Writes at a position, and keeps the descriptor until {@link #stopAppending}. Position 0 begins a new file. Does not sync. After a failure, the file may have some of the bytes.
+     * Writes at a position, and keeps the descriptor until {@link #stopAppending}. Position 0 begins a new file. Does
+     * not sync. After a failure, the file may have some of the bytes.
      */
     public void append(ByteBuffer bytes, long position) throws IOException {
         try (var out = openForAppending(position == 0)) {

@@ -1,10 +1,10 @@
 package io.takhin.daemon.storage.disk;
 
-import java.util.BitSet;
 import java.nio.ByteBuffer;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

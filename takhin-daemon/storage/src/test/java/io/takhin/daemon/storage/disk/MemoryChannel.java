@@ -1,6 +1,5 @@
 package io.takhin.daemon.storage.disk;
 
-import java.nio.file.Path;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -9,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.nio.file.Path;
 
 /** An open file or directory of a {@link MemoryDisk}. */
 final class MemoryChannel extends FileChannel {
@@ -18,7 +18,7 @@ final class MemoryChannel extends FileChannel {
     private long position;
 
     MemoryChannel(MemoryDisk disk, Path path, Inode inode) {
- this.path = path;
+        this.path = path;
         this.disk = disk;
         this.inode = inode;
     }
@@ -104,7 +104,7 @@ final class MemoryChannel extends FileChannel {
 
     @Override
     public void force(boolean metadata) throws IOException {
- disk.sync(inode);
+        disk.sync(inode);
     }
 
     @Override

@@ -1,7 +1,5 @@
 package io.takhin.daemon.storage.disk;
 
-import org.apache.kafka.server.util.LockUtils;
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
@@ -12,14 +10,16 @@ import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.server.util.LockUtils;
 
 /**
  * A file system in memory that promises no more than POSIX. The sync of a file covers its bytes and not its name; that
  * of a directory covers its own entries. A power loss keeps, drops or tears every other change independently.
  *
  * <p>After a failed sync of a file, its pages stay in the cache as clean ones, as on Linux: reads return them, a second
- * sync succeeds without writing them, and a power loss loses them. The sync of a directory never fails, because ext4 and
- * XFS stop the whole file system if they can't write their journal. Not thread-safe.
+ * sync succeeds without writing them, and a power loss loses them. The sync of a directory never fails, because ext4
+ * and XFS stop the whole file system if they can't write their journal. Not thread-safe.
  */
 public final class MemoryDisk extends FileSystem {
     /** Turns an endless loop into a failure that names its seed. */

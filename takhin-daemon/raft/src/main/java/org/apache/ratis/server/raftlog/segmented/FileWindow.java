@@ -1,12 +1,12 @@
 package org.apache.ratis.server.raftlog.segmented;
 
 import io.takhin.common.error.FileErrors;
-import java.nio.file.Path;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,14 +17,14 @@ final class FileWindow implements Closeable {
     private static final int BYTES = 64 << 10;
 
     private final Path path;
- private final FileChannel channel;
+    private final FileChannel channel;
     private final long size;
     private ByteBuffer buffer = ByteBuffer.allocate(BYTES).limit(0);
     private long start;
 
     FileWindow(File file) throws IOException {
         this.path = file.toPath();
- this.channel = FileChannel.open(path, StandardOpenOption.READ);
+        this.channel = FileChannel.open(path, StandardOpenOption.READ);
         this.size = channel.size();
     }
 

@@ -1,12 +1,10 @@
 package org.apache.ratis.server.raftlog.segmented;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import org.apache.ratis.util.SizeInBytes;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.raft.LogPosition;
@@ -19,7 +17,9 @@ import io.takhin.raft.loss.RaftMeta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -39,14 +39,16 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
+import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs random histories on a real Raft log, with stops, kills, power losses, failed syncs and read errors, and with a fault in any one file each
- * time. After the recovery the log has everything that it has acknowledged, or refuses every candidate that lacks any.
+ * Runs random histories on a real Raft log, with stops, kills, power losses, failed syncs and read errors, and with a
+ * fault in any one file each time. After the recovery the log has everything that it has acknowledged, or refuses every
+ * candidate that lacks any.
  *
  * <p>The histories change the members. At every step of a replay or a repair, the configuration that the replica uses
  * is no older than the newest one that it has ever applied, and it does not campaign while its log lacks that one.
@@ -67,10 +69,10 @@ class LostEntriesTest {
         CUT,
         FLIPPED,
         ZEROED,
- OLDER,
- /** A block is replaced by one of any file of the log, from the same or another position. */
- MISDIRECTED
- }
+        OLDER,
+        /** A block is replaced by one of any file of the log, from the same or another position. */
+        MISDIRECTED
+    }
 
     @TempDir
     private Path directory;
@@ -196,6 +198,28 @@ class LostEntriesTest {
         assertTrue(OfflineLog.read(directory.resolve("raft"), 0, snapshot)
                 .suspectedLoss()
                 .isPresent());
+    }
+
+    /** Pins a limit that the fault model in docs/reliability.md states. */
+    @Test
+    void anOlderFileWithoutTheMarkIsReportedButHidesTheLoss() throws IOException {
+        // Given
+        current = Files.createDirectories(directory.resolve("raft/current"));
+        open();
+        log.persistMetadata(RaftStorageMetadata.valueOf(1, null));
+        log.appendEntry(SegmentFixture.entry(0, 10)).join();
+        var older = Files.readAllBytes(openSegment());
+        log.appendEntry(SegmentFixture.entry(1, 10)).join();
+        log.close();
+
+        // When
+        Files.write(openSegment(), older);
+        Files.delete(LogMark.file(current));
+        var damage = RaftLogRecovery.run(current, 0, snapshot, directory, false);
+
+        // Then
+        assertEquals(Optional.of(LogMark.file(current) + " is damaged or missing"), damage);
+        assertNull(RaftMeta.read(current).suspectedLoss());
     }
 
     @Test
@@ -350,7 +374,8 @@ class LostEntriesTest {
         assertEquals(acknowledged(), log.guard().last());
         stop(Stop.KILL);
         if (!written) {
-            int end = (int) SegmentScan.of(file, 0, -1, SizeInBytes.ONE_MB, _ -> {}).toByte();
+            int end = (int)
+                    SegmentScan.of(file, 0, -1, SizeInBytes.ONE_MB, _ -> {}).toByte();
             var bytes = Files.readAllBytes(file);
             Arrays.fill(bytes, end - SegmentFixture.bytes(entries.getLast()), bytes.length, (byte) 0);
             Files.write(file, bytes);
@@ -368,7 +393,8 @@ class LostEntriesTest {
 
     /** A start that can't read a file names it and changes nothing. The error is gone at the next start. */
     private void failToRead(Path file) throws IOException {
-        // Reads fail with EISDIR and EIO. Segments are read only up to their size, and the others only if regular.
+        // Reads of these fail with EISDIR and EIO. The log mark is left out, because it is read only if it has its
+        // size.
         var unreadable = SegmentScan.isSegment(file) ? directory : Path.of("/proc/self/mem");
         if (!Files.exists(unreadable) || file.equals(LogMark.file(current))) {
             return;
@@ -376,7 +402,8 @@ class LostEntriesTest {
         var before = read();
         var aside = Files.move(file, directory.resolve("aside"));
         Files.createSymbolicLink(file, unreadable);
-        var failure = assertThrows(IOException.class, () -> RaftLogRecovery.run(current, 0, snapshot, directory, false));
+        var failure =
+                assertThrows(IOException.class, () -> RaftLogRecovery.run(current, 0, snapshot, directory, false));
         Files.move(aside, file, StandardCopyOption.REPLACE_EXISTING);
         assertTrue(failure.getMessage().contains(file.toString()), failure::toString);
         assertEquals(before.keySet(), read().keySet());
@@ -434,7 +461,11 @@ class LostEntriesTest {
                         ? to
                         : random.nextInt(1 + Math.min(source.length, 10_000) / blockBytes) * blockBytes;
                 System.arraycopy(
-                        source, from, bytes, to, Math.min(blockBytes, Math.min(source.length - from, bytes.length - to)));
+                        source,
+                        from,
+                        bytes,
+                        to,
+                        Math.min(blockBytes, Math.min(source.length - from, bytes.length - to)));
                 Files.write(file, bytes);
             }
             case FLIPPED -> {
