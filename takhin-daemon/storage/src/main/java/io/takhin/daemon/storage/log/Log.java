@@ -414,7 +414,7 @@ public final class Log {
         }
     }
 
-    private void exclusively(LogCommits.Step change) throws IOException {
+    private void exclusively(LockUtils.ThrowingRunnable<IOException> change) throws IOException {
         LockUtils.inLock(
                 rewriting,
                 () -> LockUtils.inLock(commits.lock, () -> {

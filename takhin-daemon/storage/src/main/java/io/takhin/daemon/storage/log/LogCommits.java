@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import org.apache.kafka.server.util.LockUtils.ThrowingRunnable;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +37,6 @@ final class LogCommits {
     private volatile @Nullable Manifest synced;
 
     private volatile @Nullable IOException failure;
-
-    /** A step of a commit. */
-    @FunctionalInterface
-    interface Step {
-        void run() throws IOException;
-    }
 
     LogCommits(LogFiles files, Supplier<LogConfig> config, @Nullable Manifest stored) {
         this.files = files;
@@ -109,7 +104,7 @@ final class LogCommits {
     }
 
     /** Runs a step of a commit after {@code begin}. An I/O error other than damage makes all later commits fail. */
-    void run(Step step) throws IOException {
+    void run(ThrowingRunnable<IOException> step) throws IOException {
         requireUsable();
         try {
             step.run();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import org.apache.kafka.server.util.LockUtils.ThrowingRunnable;
 
 /**
  * Commits several logs together. For a few logs it syncs each file; for many it syncs the whole file system twice.
@@ -130,7 +131,7 @@ public final class SharedSyncs implements Closeable {
         commits.keySet().removeIf(log -> failures.containsKey(log.id()));
     }
 
-    private static void attempt(Log log, LogCommits.Step step, Map<PartitionId, Exception> failures) {
+    private static void attempt(Log log, ThrowingRunnable<IOException> step, Map<PartitionId, Exception> failures) {
         try {
             step.run();
         } catch (IOException e) {

@@ -93,11 +93,6 @@ final class RebuiltLog implements Closeable {
         return endOffset;
     }
 
-    /** Whether it has no offset yet. */
-    boolean isEmpty() {
-        return endOffset == startOffset;
-    }
-
     /** Whether it has any batch but fillers. */
     boolean hasRecords() {
         return hasRecords;
@@ -113,7 +108,8 @@ final class RebuiltLog implements Closeable {
 
     /** Whether a batch can be the next one, and ends by an offset. */
     boolean fits(ByteBuffer batch, long endOffsetMax) {
-        return (batch.getLong(0) >= endOffset || isEmpty()) && BatchFormat.endOffsetAt(batch, 0) <= endOffsetMax;
+        return (batch.getLong(0) >= endOffset || endOffset == startOffset)
+                && BatchFormat.endOffsetAt(batch, 0) <= endOffsetMax;
     }
 
     Transactions transactions() {

@@ -87,7 +87,11 @@ public final class Salvage {
         if (from < endOffset) {
             var offsets = new OffsetRange(from, endOffset);
             out.skipTo(ValidPrefix.forEach(
-                    files, old, offsets, out.isEmpty(), batch -> writer.append(batch, Expirations.UNKNOWN)));
+                    files,
+                    old,
+                    offsets,
+                    from == out.startOffset(),
+                    batch -> writer.append(batch, Expirations.UNKNOWN)));
             writer.unverified(out.endOffset() - from);
         }
         fill(endOffset, null);

@@ -53,15 +53,9 @@ public record Index(int entryBytes, int salt, int stored, int checksum, byte[] p
     }
 
     Index plus(byte[] entry) {
-        return new Index(
-                entryBytes,
-                salt,
-                stored,
-                checksum,
-                ByteBuffer.allocate(pending.length + entryBytes)
-                        .put(pending)
-                        .put(entry)
-                        .array());
+        var longer = Arrays.copyOf(pending, pending.length + entryBytes);
+        System.arraycopy(entry, 0, longer, pending.length, entryBytes);
+        return new Index(entryBytes, salt, stored, checksum, longer);
     }
 
     /** Whether {@link #store} should be called before more entries are added. */
@@ -96,12 +90,8 @@ public record Index(int entryBytes, int salt, int stored, int checksum, byte[] p
             }
             DurableFiles.writeFully(channel.position(positionOf(stored)), out.flip());
         }
-        return new Index(
-                entryBytes,
-                newSalt,
-                stored + count,
-                chain,
-                Arrays.copyOfRange(pending, count * entryBytes, pending.length));
+        var rest = Arrays.copyOfRange(pending, count * entryBytes, pending.length);
+        return new Index(entryBytes, newSalt, stored + count, chain, rest);
     }
 
     private boolean isIn(FileChannel file) {
