@@ -40,8 +40,9 @@ record LogOracle(ReplicaLog log, ModelLog model, boolean salvaged, Random random
         long end = log.highWatermark();
         // These come first, because a resting log answers them from the partition table.
         long stable = log.lastStableOffset();
+        boolean wasIntact = log.damage().isEmpty();
         checkEpochs(start, end);
-        if (log.damage().isEmpty()) {
+        if (wasIntact && log.damage().isEmpty()) {
             checkStable(stable);
             lookUp(new OffsetQuery.Latest(Isolation.READ_COMMITTED)).ifPresent(found -> checkStable(found.offset()));
         }

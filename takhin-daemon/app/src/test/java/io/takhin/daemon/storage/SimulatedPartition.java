@@ -16,6 +16,7 @@ import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.disk.FileFaults;
 import io.takhin.daemon.storage.log.Log;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -60,6 +61,10 @@ final class SimulatedPartition {
     private long trimmedMax;
 
     private boolean reported;
+    private int indexFaults;
+
+    /** Whether an operation has failed since the node started. */
+    private boolean hasFailed;
 
     SimulatedPartition(SimulatedNode node, TopicState topic, PartitionId id, int segmentBytes) {
         this.node = node;
@@ -111,8 +116,21 @@ final class SimulatedPartition {
                 onlyManifest = (onlyManifest || faults.isEmpty())
                         && fault.paths().stream().allMatch(each -> each.endsWith("manifest"));
                 faults.add(fault.kind());
+            } else if (path.startsWith(directory)) {
+                indexFaults++;
             }
         }
+    }
+
+    /** A read error excuses as much as a changed byte. */
+    void sufferReadError(Path file) {
+        suffer(new FileFaults.Fault(FileFaults.Kind.FLIPPED, List.of(file)));
+        if (indexFaults > 1 && file.getParent().endsWith(name())) {
+            // An index that fails again just after it was rebuilt counts as damage.
+            faults.add(FileFaults.Kind.FLIPPED);
+        }
+        // The manifest may be readable again, and a repair then discards the batches after it.
+        onlyManifest = false;
     }
 
     private boolean hasForeignBatches() {
@@ -149,6 +167,7 @@ final class SimulatedPartition {
 
     void failed(Exception failure) {
         node.trace.add("failure " + failure);
+        hasFailed = true;
         boolean hasFailedBefore = hasFailedCommit() && OfflineCause.of(failure) != OfflineCause.DAMAGED;
         if (!(failure instanceof IOException && (hasFailedBefore || mayFail()))) {
             throw new AssertionError("failure without damage: " + failure, failure);
@@ -162,6 +181,7 @@ final class SimulatedPartition {
 
     /** Called when the node has stopped. */
     void stopped(boolean lostPower) {
+        hasFailed = false;
         reported = false;
         if (lostPower || !node.standalone) {
             endOffset = durable.endOffset();
@@ -172,7 +192,9 @@ final class SimulatedPartition {
     void started() {
         var found = new OffsetRange(log().startOffset(), log().endOffset());
         Supplier<String> problem = () -> this + " has opened with " + found;
-        assertTrue(durable.startOffset() <= found.startOffset() && found.startOffset() <= startOffset, problem);
+        // A swap with manifest.tmp can complete a trim that a crash had undone.
+        long startMax = hasForeignBatches() ? Math.max(startOffset, trimmedMax) : startOffset;
+        assertTrue(durable.startOffset() <= found.startOffset() && found.startOffset() <= startMax, problem);
         behind = !node.standalone;
         if (!node.standalone) {
             assertEquals(endOffset, found.endOffset(), problem);
@@ -373,9 +395,9 @@ final class SimulatedPartition {
             checkOffsets();
         }
         if (!isSalvaging() && !(behind && node.standalone)) {
-            if (behind) {
+            if (behind && hasFailed && !isDamaged()) {
                 // If an error has kept the log from opening at the start, it learns its start offset only now.
-                var _ = log().sizeBytes();
+                var _ = node.store().find(id).orElseThrow().visit(Log::view);
             }
             oracle().check();
         }

@@ -158,11 +158,10 @@ final class StoreSimulation {
         node.disk.resume();
     }
 
-    /** A read error excuses as much as a changed byte. */
     private void suffer(String event, Path file) {
         faultsLeft--;
         node.trace.add(event + " " + file);
-        partitions.values().forEach(each -> each.suffer(new FileFaults.Fault(FileFaults.Kind.FLIPPED, List.of(file))));
+        partitions.values().forEach(each -> each.sufferReadError(file));
     }
 
     private void attempt(Step step, SimulatedPartition partition) {

@@ -1,5 +1,6 @@
 package io.takhin.raft.file;
 
+import io.takhin.common.error.FileErrors;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.loss.LogMark;
 import io.takhin.raft.loss.RaftMeta;
@@ -31,7 +32,11 @@ record LogAssessment(List<SegmentScan> segments, LogPosition snapshot, LogMark m
         var segments = new ArrayList<SegmentScan>();
         try (var files = Files.newDirectoryStream(current, SegmentScan::isSegment)) {
             for (var file : files) {
-                segments.add(SegmentScan.of(file, logId, snapshot.index(), RaftFiles.ENTRY_BYTES_MAX, listener));
+                try {
+                    segments.add(SegmentScan.of(file, logId, snapshot.index(), RaftFiles.ENTRY_BYTES_MAX, listener));
+                } catch (IOException e) {
+                    throw FileErrors.naming(file, e);
+                }
             }
         }
         segments.sort(Comparator.comparingLong(SegmentScan::first)

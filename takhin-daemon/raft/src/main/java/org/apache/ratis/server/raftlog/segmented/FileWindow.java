@@ -1,12 +1,10 @@
 package org.apache.ratis.server.raftlog.segmented;
 
-import io.takhin.common.error.FileErrors;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.NullMarked;
 
@@ -16,15 +14,13 @@ final class FileWindow implements Closeable {
 
     private static final int BYTES = 64 << 10;
 
-    private final Path path;
     private final FileChannel channel;
     private final long size;
     private ByteBuffer buffer = ByteBuffer.allocate(BYTES).limit(0);
     private long start;
 
     FileWindow(File file) throws IOException {
-        this.path = file.toPath();
-        this.channel = FileChannel.open(path, StandardOpenOption.READ);
+        this.channel = FileChannel.open(file.toPath(), StandardOpenOption.READ);
         this.size = channel.size();
     }
 
@@ -51,12 +47,8 @@ final class FileWindow implements Closeable {
         }
         buffer.clear().limit((int) Math.min(buffer.capacity(), size - position));
         start = position;
-        try {
-            while (buffer.hasRemaining() && channel.read(buffer, start + buffer.position()) >= 0) {
-                // Until the buffer is full or the file ends.
-            }
-        } catch (IOException e) {
-            throw FileErrors.naming(path, e);
+        while (buffer.hasRemaining() && channel.read(buffer, start + buffer.position()) >= 0) {
+            // Until the buffer is full or the file ends.
         }
         buffer.flip();
     }
