@@ -9,6 +9,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.log.CopiedBatches;
+import io.takhin.daemon.port.log.CopySourceException;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.MissedDeletionsException;
 import io.takhin.daemon.port.log.ReadRequest;
@@ -65,12 +66,12 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
     private static final long MOVED = -3;
 
     /** A request to the source has failed, either without a reply or with an error. The local log has no problem. */
-    static final class UnreachableException extends IOException {
+    static final class UnreachableException extends CopySourceException {
 
         private static final long serialVersionUID = 1;
 
         UnreachableException(IOException cause) {
-            super(cause.getMessage(), cause);
+            super(cause);
         }
     }
 
@@ -88,7 +89,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
     void requirePresent() throws IOException {
         long start = sourceStart();
         if (start < 0) {
-            throw new IOException(
+            throw new CopySourceException(
                     start == OFFLINE
                             ? "the peer's replica of partition " + partition + " is offline"
                             : "the peer has no replica of partition " + partition);
@@ -103,7 +104,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
         for (long offset = firstOffset(snapshotState); offset < snapshotState.endOffset(); ) {
             var chunk = records(offset).bytes();
             if (!chunk.hasRemaining()) {
-                throw new IOException("the peer has no records of partition " + partition + " at offset " + offset);
+                throw new CopySourceException("the peer has no records of partition " + partition + " at offset " + offset);
             }
             offset = BatchFormat.endOffsetAt(
                     chunk, BatchHeader.readAll(chunk).getLast().position());
@@ -151,10 +152,10 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
     long firstOffset(PartitionState snapshotState) throws IOException {
         long sourceStart = sourceStart();
         if (sourceStart == OFFLINE) {
-            throw new IOException("the replica of partition " + partition + " to copy from is offline itself");
+            throw new CopySourceException("the replica of partition " + partition + " to copy from is offline itself");
         }
         if (sourceStart == MOVED) {
-            throw new IOException("the replica of partition " + partition + " to copy from has moved to another node or"
+            throw new CopySourceException("the replica of partition " + partition + " to copy from has moved to another node or"
                     + " data group");
         }
         // DROPPED means that the topic has been deleted. Its records are not needed, and only the end offset matters
@@ -191,7 +192,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
             log.skipTo(endOffset);
         }
         if (log.endOffset() <= from) {
-            throw new IOException("the peer has no records of partition " + partition + " at offset " + from);
+            throw new CopySourceException("the peer has no records of partition " + partition + " at offset " + from);
         }
     }
 
@@ -217,7 +218,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
         var chunk = ByteBuffer.wrap(query(request));
         int crc = chunk.getInt();
         if (crc != Checksums.crc32c(chunk)) {
-            throw new IOException(
+            throw new CopySourceException(
                     "the copy of partition " + partition + " from offset " + from + " failed its checksum");
         }
         var expirations = new Expirations(chunk.getLong(), chunk.getLong());

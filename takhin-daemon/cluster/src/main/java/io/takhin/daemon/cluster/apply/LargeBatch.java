@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.record.BatchBuffers;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.port.log.CopySourceException;
 import io.takhin.daemon.port.log.RecordSlice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,7 +53,7 @@ public final class LargeBatch {
     public static Optional<LargeBatch> startedBy(ByteBuffer start) throws IOException {
         long size = start.remaining() < BatchFormat.RECORDS ? 0 : BatchFormat.sizeAt(start, start.position());
         if (size > Integer.MAX_VALUE) {
-            throw new IOException("the peer announces a batch of " + size + " bytes");
+            throw new CopySourceException("the peer announces a batch of " + size + " bytes");
         }
         return size <= start.remaining()
                 ? Optional.empty()
@@ -71,14 +72,14 @@ public final class LargeBatch {
      */
     public Optional<ByteBuffer> add(byte[] part) throws IOException {
         if (part.length == 0 || part.length > bytes.remaining()) {
-            throw new IOException("a large batch has changed during its copy");
+            throw new CopySourceException("a large batch has changed during its copy");
         }
         if (bytes.put(part).hasRemaining()) {
             return Optional.empty();
         }
         var batch = bytes.duplicate().flip();
         if (!BatchHeader.readAll(batch).getFirst().isValid(batch)) {
-            throw new IOException("the copy of a large batch failed its checksum");
+            throw new CopySourceException("the copy of a large batch failed its checksum");
         }
         return Optional.of(batch);
     }

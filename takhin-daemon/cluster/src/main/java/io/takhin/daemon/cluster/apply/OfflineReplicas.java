@@ -2,8 +2,10 @@ package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.port.log.NoRoomForCopyException;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OfflineReplica;
+import io.takhin.daemon.retry.Retries;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -12,9 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -23,14 +24,33 @@ import org.slf4j.event.Level;
  */
 public final class OfflineReplicas {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OfflineReplicas.class);
-
     private final ConcurrentMap<PartitionId, OfflineReplica> offline = new ConcurrentHashMap<>();
     private final AtomicLong failures = new AtomicLong();
     private volatile Predicate<PartitionId> replicated = _ -> true;
     private volatile Consumer<PartitionId> changed = _ -> {};
 
+    /** Stands still unless it is set, so that the commands on a stopped node never back off. */
+    private volatile LongSupplier nanoTime = () -> 0;
+
+    private final Retries<PartitionId> retries =
+            new Retries<>(id -> "keep the replica of partition " + id + " online", () -> nanoTime.getAsLong());
+
     OfflineReplicas() {}
+
+    /** Sets the monotonic clock of the backoff between attempts to recover a log. */
+    public void useClock(LongSupplier clock) {
+        nanoTime = clock;
+    }
+
+    /** Whether the next attempt to recover a log is due. */
+    boolean isDue(PartitionId partition) {
+        return retries.isDue(partition);
+    }
+
+    /** Ends the backoff of all logs. */
+    public void retryNow() {
+        retries.retryNow(_ -> true);
+    }
 
     /** Sets the listener that is called when a log goes offline or online. It must not block. */
     public void onChange(Consumer<PartitionId> listener) {
@@ -44,13 +64,9 @@ public final class OfflineReplicas {
         if (before == null) {
             failures.incrementAndGet();
         }
+        boolean waits = cause instanceof LaggingLogException || cause instanceof NoRoomForCopyException;
+        retries.failed(partition, cause, waits ? Level.WARN : Level.ERROR);
         if (!failed.equals(before)) {
-            boolean lags = cause instanceof LaggingLogException;
-            LOG.atLevel(lags ? Level.WARN : Level.ERROR)
-                    .addKeyValue("partition", partition)
-                    .addKeyValue("reason", failed.reason())
-                    .setCause(lags || cause instanceof DamagedLogException ? null : cause)
-                    .log("The partition's replica on this node is offline; recovery is retried every few seconds");
             changed.accept(partition);
         }
     }
@@ -61,7 +77,8 @@ public final class OfflineReplicas {
      */
     public boolean damaged(PartitionId partition, IOException damage) {
         boolean repairs = isReplicated(partition);
-        if (repairs && !isDamaged(partition)) {
+        // Known damage is reported again and again, and must not hide why its repair fails.
+        if (repairs && !contains(partition)) {
             fail(partition, new DamagedLogException(String.valueOf(damage.getMessage()), damage));
         }
         return repairs;
@@ -86,9 +103,7 @@ public final class OfflineReplicas {
     /** Puts a partition back online after its log has caught up with the group. */
     void recovered(PartitionId partition) {
         if (offline.remove(partition) != null) {
-            LOG.atInfo()
-                    .addKeyValue("partition", partition)
-                    .log("The partition's replica on this node is online again");
+            retries.succeeded(partition);
             changed.accept(partition);
         }
     }
@@ -96,6 +111,7 @@ public final class OfflineReplicas {
     /** Forgets the failures of logs that no data group on this node has any more. */
     public void retain(Predicate<PartitionId> isHere) {
         offline.keySet().removeIf(isHere.negate());
+        retries.retainIf(isHere);
     }
 
     /** How often a log has gone offline since the start. Failed attempts to recover an offline log do not count. */
@@ -106,6 +122,7 @@ public final class OfflineReplicas {
     /** Forgets the failures of logs that were deleted. */
     void forget(Collection<PartitionId> partitions) {
         partitions.forEach(offline::remove);
+        retries.retainIf(offline::containsKey);
     }
 
     /** Whether no replica is offline. */

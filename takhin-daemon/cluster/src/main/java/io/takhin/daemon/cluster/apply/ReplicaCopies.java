@@ -58,8 +58,8 @@ public final class ReplicaCopies {
             }
             var answer = peer.query(query);
             // Shorter replies have no records.
-            if (answer.length >= BatchFormat.RECORDS && !hasRoom.test(answer.length)) {
-                throw new NoRoomForCopyException();
+            if (answer.length >= BatchFormat.RECORDS) {
+                requireRoom(answer.length);
             }
             bytes.add(answer.length);
             try {
@@ -70,6 +70,13 @@ public final class ReplicaCopies {
             }
             return answer;
         };
+    }
+
+    /** Throws {@link NoRoomForCopyException} unless the reserve of free space remains after this many bytes. */
+    void requireRoom(long bytes) {
+        if (!hasRoom.test(bytes)) {
+            throw new NoRoomForCopyException();
+        }
     }
 
     /** The bytes received since the replica was opened. */

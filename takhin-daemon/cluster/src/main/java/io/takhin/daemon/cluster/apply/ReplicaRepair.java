@@ -1,11 +1,14 @@
 package io.takhin.daemon.cluster.apply;
 
+import io.takhin.common.error.FileErrors;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.log.CopiedBatches;
+import io.takhin.daemon.port.log.CopySourceException;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.MissedDeletionsException;
@@ -243,14 +246,14 @@ final class ReplicaRepair {
      * read from that member.
      */
     private void repair(TopicState topic, PartitionState state, List<RaftGroupMachine.Source> peers, String problem)
-            throws DamagedLogException {
+            throws IOException {
         var failure = new DamagedLogException(problem.replace(advice(topic), "") + advice(topic));
         for (var peer : peers) {
             try {
                 var source = source(peer);
                 source.requirePresent();
                 var offsets = new OffsetRange(source.firstOffset(state), state.endOffset());
-                var replaced = replicas.store().repair(topic, partition, offsets, source::records);
+                var replaced = replicas.store().repair(topic, partition, offsets, batches(source));
                 if (replaced.isEmpty()) {
                     source.requireReadable(state);
                     replicas.store().empty(topic, partition);
@@ -263,7 +266,32 @@ final class ReplicaRepair {
                 failure.addSuppressed(e);
             }
         }
-        throw failure;
+        throw ownFailureOr(failure);
+    }
+
+    private ReplicaStore.Batches batches(CatchUp source) {
+        return new ReplicaStore.Batches() {
+            @Override
+            public CopiedBatches from(long offset) throws IOException {
+                return source.records(offset);
+            }
+
+            @Override
+            public void requireRoom(long bytes) {
+                copies.requireRoom(bytes);
+            }
+        };
+    }
+
+    /** The failure of this node's own disk among the suppressed ones, if there is one: no other node can help then. */
+    private static IOException ownFailureOr(IOException noSource) {
+        for (var each : noSource.getSuppressed()) {
+            if (each instanceof IOException own
+                    && !(own instanceof CopySourceException || own instanceof DamagedLogException)) {
+                return new IOException("its repair from another node has failed: " + FileErrors.describe(own), own);
+            }
+        }
+        return noSource;
     }
 
     /**
@@ -294,7 +322,7 @@ final class ReplicaRepair {
                 failure.addSuppressed(e);
             }
         }
-        throw failure;
+        throw ownFailureOr(failure);
     }
 
     private static boolean extend(CatchUp source, ReplicaLog log, PartitionState state) throws IOException {

@@ -114,12 +114,12 @@ final class ReplicaRepairs {
         requests.replace(request, result);
     }
 
-    /** Tries to recover the offline partitions, and then serves the pending requests. Blocks. */
+    /** Tries to recover the offline partitions that are due, and then serves the pending requests. Blocks. */
     void run(Set<PartitionId> offline, RaftGroupMachine.History history) {
         repairs.keySet().retainAll(offline);
         // Small partitions come first, so that they don't wait for the copy of a large one.
         var bySize =
-                offline.stream().filter(id -> !replicas.isEnding(id)).collect(Collectors.partitioningBy(this::isSmall));
+                offline.stream().filter(id -> !replicas.isEnding(id) && replicas.offline().isDue(id)).collect(Collectors.partitioningBy(this::isSmall));
         List.of(bySize.get(true), bySize.get(false)).forEach(batch -> recover(batch, history));
         if (offline.isEmpty()) {
             verify();

@@ -68,6 +68,7 @@ public final class RaftGroupReplicas {
                         .orElse(options.tuning().copiedBytesPerSecond()),
                 ports.space()::hasRoomFor);
         replicas.offline().onChange(signals::leadershipChanged);
+        replicas.offline().useClock(environment.time()::nanoTime);
         this.metadataLog = RaftFiles.log(NodeVolumes.raft(options.directory()), ids.metadata());
         this.metadata = group(
                 ids.metadata(),

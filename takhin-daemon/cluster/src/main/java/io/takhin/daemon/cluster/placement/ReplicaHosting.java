@@ -5,6 +5,7 @@ import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupReplicas;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.node.HostedDataGroups;
+import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.node.RaftGroupStore;
 import io.takhin.daemon.cluster.status.DataGroupLocations;
 import io.takhin.daemon.cluster.status.LeaderReports;
@@ -12,6 +13,7 @@ import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.placement.MemberSteps;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.port.log.RemovalRule;
+import io.takhin.daemon.retry.Retries;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.group.RaftReplica;
 import java.io.IOException;
@@ -52,8 +54,7 @@ public final class ReplicaHosting {
     /** The data groups whose present replica on this node has been a member at some time. */
     private final Set<Integer> admitted = new HashSet<>();
 
-    /** The last failure of each group, which is logged only once. */
-    private final Map<Integer, String> failures = new HashMap<>();
+    private final Retries<Integer> retries;
 
     private final LeftoverRemoval leftovers;
     private final LastCopies lastCopies;
@@ -79,6 +80,8 @@ public final class ReplicaHosting {
         this.hosted = hosted;
         this.locations = lastCopies.locations();
         this.lastCopies = lastCopies;
+        this.retries = new Retries<>(
+                number -> "open or remove the replica of " + RaftGroupIds.dataName(number), groups.time()::nanoTime);
         this.leftovers = new LeftoverRemoval(groups, node.nodeId());
     }
 
@@ -93,7 +96,7 @@ public final class ReplicaHosting {
     public void run() {
         var done = new HashMap<String, Long>();
         for (var placement : placements()) {
-            try {
+            retries.runIfDue(placement.group(), () -> {
                 var member = groups.data(placement.group());
                 if (member.isPresent() && isObsolete(member.get(), placement) && !hasLastCopy(member.get())) {
                     leave(member.get(), placement);
@@ -105,15 +108,7 @@ public final class ReplicaHosting {
                                     : open(placement).name(),
                             placement.version());
                 }
-                failures.remove(placement.group());
-            } catch (IOException | RuntimeException e) {
-                if (!e.toString().equals(failures.put(placement.group(), e.toString()))) {
-                    LOG.atError()
-                            .addKeyValue("group", placement.group())
-                            .setCause(e)
-                            .log("A replica could not be opened or removed; this is retried");
-                }
-            }
+                });
         }
         placed = Map.copyOf(done);
         leftovers.run();

@@ -35,8 +35,10 @@ import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.LogLoss;
+import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.RemovalRule;
+import io.takhin.daemon.retry.Retry;
 import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
@@ -51,12 +53,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -83,7 +88,7 @@ class ReplicaRecoveryTest {
     Path directory;
 
     @RegisterExtension
-    final CapturedLog logged = new CapturedLog(OfflineReplicas.class.getName());
+    final CapturedLog logged = new CapturedLog(Retry.class.getName());
 
     private final RecordedFaults faults = new RecordedFaults();
     private final List<Node> nodes = new ArrayList<>();
@@ -104,6 +109,7 @@ class ReplicaRecoveryTest {
         private final List<ByteBuffer> log = new ArrayList<>();
         private Optional<Snapshot> snapshot;
         private long logStart;
+        private long roomBytes = Long.MAX_VALUE;
         private List<RaftGroupMachine.Source> peers = List.of();
 
         private Node(String name) throws IOException {
@@ -118,7 +124,7 @@ class ReplicaRecoveryTest {
         private Node(String name, int number, Optional<Snapshot> newest) throws IOException {
             snapshot = newest;
             store = new DiskLogStore(StorageOptions.in(directory.resolve(name)), new KafkaTopicConfigRules(Map.of()));
-            replicas = new Replicas(logs.of(store));
+            replicas = new Replicas(logs.of(store), () -> 0, bytes -> bytes <= roomBytes);
             replicas.open(
                     newest.stream().map(one -> DataGroup.imageOf(one.body())).toList(),
                     Map.of(
@@ -655,6 +661,102 @@ class ReplicaRecoveryTest {
         restarted.log.addAll(node.log);
         restarted.group.apply(3, restarted.applied(), node.log.getLast().duplicate());
         return List.of(restarted, peer);
+    }
+
+    private static RaftGroupMachine.Source source(Node peer, Predicate<ReplicaQuery> answers) {
+        var responder = new CatchUp.Responder(peer.replicas);
+        return bytes -> {
+            var query = ReplicaQuery.read(ByteBuffer.wrap(bytes), RecordJson.Unknown.REFUSE);
+            if (!answers.test(query)) {
+                throw new IOException("connection reset");
+            }
+            return responder.answer(query);
+        };
+    }
+
+    private List<Path> filesBeside(Path file) throws IOException {
+        try (var files = Files.list(file.getParent())) {
+            return files.sorted().toList();
+        }
+    }
+
+    @Test
+    void aRepairWithoutRoomForTheSegmentSaysSoAndWritesNothing() throws IOException {
+        // Given room for the damaged batches, but not for their segment
+        var both = damaged(TOPIC);
+        var node = both.getFirst();
+        node.peers = List.of(source(both.getLast(), _ -> true));
+        var before = filesBeside(segment("a"));
+        node.roomBytes = Files.size(segment("a")) - 1;
+
+        // When the repair is tried, and the damage is reported again
+        node.group.recover(node);
+        node.replicas.offline().damaged(BROKEN, new IOException("a checksum differs"));
+
+        // Then
+        assertEquals(
+                OfflineCause.DISK_FULL,
+                node.replicas.offline().list().getFirst().cause());
+        assertEquals(before, filesBeside(segment("a")));
+        node.roomBytes = Long.MAX_VALUE;
+        node.group.recover(node);
+        assertEquals(21, node.end(BROKEN));
+        assertEquals(Optional.empty(), node.replicas.damage(BROKEN));
+    }
+
+    @Test
+    void aRepairThatCannotWriteNamesTheErrorOfItsOwnDisk() throws IOException {
+        // Given a log that has to be copied, and a disk that refuses it
+        var both = damaged(COMPACTED);
+        var node = both.getFirst();
+        node.peers = List.of(source(both.getLast(), _ -> false), source(both.getLast(), _ -> true));
+        node.logs.fail(BROKEN);
+
+        // When
+        node.group.recover(node);
+
+        // Then
+        assertEquals(
+                Optional.of("its repair from another node has failed: no space left on device"),
+                node.replicas.offline().problem(BROKEN));
+    }
+
+    @Test
+    void aRepairThatFailsHalfwayLeavesNoFiles() throws IOException {
+        // Given
+        var both = damaged(TOPIC);
+        var node = both.getFirst();
+        node.peers = List.of(source(both.getLast(), query -> !(query instanceof ReplicaQuery.Records)));
+        var before = filesBeside(segment("a"));
+
+        // When
+        node.group.recover(node);
+        node.group.recover(node);
+
+        // Then
+        assertTrue(node.replicas.offline().problem(BROKEN).orElseThrow().contains("no other node"));
+        assertEquals(before, filesBeside(segment("a")));
+    }
+
+    @Test
+    void aFailingRepairBacksOffUntilItIsRetriedAtOnce() throws IOException {
+        // Given a repair that has failed for a minute
+        var both = damaged(TOPIC);
+        var node = both.getFirst();
+        var nowNanos = new AtomicLong(Duration.ofMinutes(1).toNanos());
+        node.replicas.offline().useClock(nowNanos::get);
+        node.group.recover(node);
+        node.peers = List.of(source(both.getLast(), _ -> true));
+
+        // When
+        nowNanos.addAndGet(Duration.ofSeconds(2).toNanos());
+        node.group.recover(node);
+
+        // Then
+        assertTrue(node.replicas.isOffline(BROKEN));
+        node.replicas.offline().retryNow();
+        node.group.recover(node);
+        assertEquals(21, node.end(BROKEN));
     }
 
     @Test

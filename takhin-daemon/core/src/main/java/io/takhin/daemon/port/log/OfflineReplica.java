@@ -1,8 +1,10 @@
 package io.takhin.daemon.port.log;
 
+import io.takhin.common.error.FileErrors;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.TopicState;
+import java.nio.file.FileSystemException;
 import java.util.List;
 
 /**
@@ -16,7 +18,7 @@ public record OfflineReplica(PartitionId partition, OfflineCause cause, String r
 
     /** A replica that went offline because of an exception. */
     public static OfflineReplica of(PartitionId partition, Throwable failure) {
-        var message = failure.getMessage();
+        var message = failure instanceof FileSystemException e ? FileErrors.describe(e) : failure.getMessage();
         return new OfflineReplica(partition, OfflineCause.of(failure), message == null ? failure.toString() : message);
     }
 

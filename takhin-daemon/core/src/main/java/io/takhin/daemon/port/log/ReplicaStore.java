@@ -74,6 +74,12 @@ public interface ReplicaStore extends LogStore {
     interface Batches {
         /** Returns complete batches, starting with the first batch that ends after this offset. */
         CopiedBatches from(long offset) throws IOException;
+
+        /**
+         * Called before a repair from this source writes a segment of this size, mostly from its own intact batches.
+         * Throws {@link NoRoomForCopyException} if the segment does not fit.
+         */
+        default void requireRoom(long bytes) {}
     }
 
     /**

@@ -4,6 +4,7 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.port.log.CopySourceException;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.Commit;
@@ -160,6 +161,9 @@ public final class LogRebuild {
             out.keep(segment);
             return;
         }
+        if (!isSalvage) {
+            peers.getFirst().requireRoom(segment.sizeBytes());
+        }
         try (var file = new FileBatches(files, segment.name(), endOffset, false)) {
             // In a log with gaps, only the manifest could show that the offset of a batch has changed.
             boolean usesPrefix = isSalvage && !old.hasGaps() && FileBatches.beginsAsExpected(files, segment);
@@ -223,7 +227,7 @@ public final class LogRebuild {
             }
             if (best == null && !isSalvage) {
                 if (peers.getFirst().after(out.endOffset()).isEmpty()) {
-                    throw new IOException("the other replica has no records at offset " + out.endOffset());
+                    throw new CopySourceException("the other replica has no records at offset " + out.endOffset());
                 }
                 follow(peers.getFirst().expirations(), endOffset, true);
             }

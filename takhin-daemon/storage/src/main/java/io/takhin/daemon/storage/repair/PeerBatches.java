@@ -3,6 +3,7 @@ package io.takhin.daemon.storage.repair;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.port.log.CopySourceException;
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.segment.BatchBytes;
 import java.io.IOException;
@@ -29,11 +30,16 @@ final class PeerBatches implements BatchSource {
             expirations = copied.expirations();
             if (BatchHeader.endOfWhole(chunk) < chunk.limit()
                     || !BatchHeader.readAll(chunk).stream().allMatch(header -> header.isValid(chunk))) {
-                throw new IOException("another replica has sent an invalid batch from offset " + offset + " on");
+                throw new CopySourceException("another replica has sent an invalid batch from offset " + offset + " on");
             }
             ended = !skipTo(offset);
         }
         return ended ? Optional.empty() : Optional.of(BatchBytes.at(chunk, chunk.position()));
+    }
+
+    /** See {@link ReplicaStore.Batches#requireRoom}. */
+    void requireRoom(long bytes) {
+        peer.requireRoom(bytes);
     }
 
     /** The expirations of the log that the last batch came from. */

@@ -184,5 +184,10 @@ final class RebuiltLog implements Closeable {
         for (var name : written) {
             files.discard(name, 0);
         }
+        if (!written.isEmpty()) {
+            // The mark is needed for as long as a power loss can bring the discarded segments back.
+            DurableFiles.syncDirectory(files.directory());
+            DurableFiles.delete(unfinished());
+        }
     }
 }
