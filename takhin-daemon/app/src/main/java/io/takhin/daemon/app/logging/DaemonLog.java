@@ -13,6 +13,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import io.takhin.common.config.LoggingConfig;
 import io.takhin.common.config.LoggingConfig.Format;
 import io.takhin.daemon.kafka.coordinator.MissedDeletions;
+import io.takhin.daemon.kafka.coordinator.StateLoader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
@@ -54,6 +55,7 @@ public final class DaemonLog {
         if (level.isGreaterOrEqual(Level.INFO)) {
             appender.addFilter(new WithoutEarlyRequests());
             appender.addFilter(new WithoutMissedDeletions());
+            appender.addFilter(new WithoutFailedLoads());
             // These log an error for each lock of a former leader, and for each request about a missing share group.
             context.getLogger("kafka.server.share.SharePartition").setLevel(Level.OFF);
             context.getLogger("org.apache.kafka.coordinator.share.ShareCoordinatorShard")
@@ -113,6 +115,21 @@ public final class DaemonLog {
             }
             return event.getThrowableProxy() instanceof ThrowableProxy cause
                             && MissedDeletions.isTransient(cause.getThrowable())
+                    ? FilterReply.DENY
+                    : FilterReply.NEUTRAL;
+        }
+    }
+
+    /**
+     * Drops the error that Kafka's coordinators log for each failed attempt to load a shard. The loader logs when the
+     * failures begin, change and end.
+     */
+    static final class WithoutFailedLoads extends Filter<ILoggingEvent> {
+        @Override
+        public FilterReply decide(ILoggingEvent event) {
+            return event.getLoggerName().startsWith("org.apache.kafka.coordinator.")
+                            && event.getThrowableProxy() instanceof ThrowableProxy cause
+                            && StateLoader.isLoadFailure(cause.getThrowable())
                     ? FilterReply.DENY
                     : FilterReply.NEUTRAL;
         }

@@ -7,6 +7,7 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.PartitionLeader;
+import io.takhin.daemon.retry.Retry;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -33,8 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class LeadershipWatcher implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipWatcher.class);
-    /** The delay before a reload. Without it, a shard that can't be loaded would keep the node busy. */
-    private static final Duration RELOAD_DELAY = Duration.ofMillis(100);
+    /** The shortest delay before a reload. After a failed load, the backoff applies too. */
+    static final Duration RELOAD_DELAY = Duration.ofMillis(100);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -46,6 +47,7 @@ public final class LeadershipWatcher implements AutoCloseable {
     private final Set<Integer> toReload = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Integer> ledEpochs = new HashMap<>();
     private @Nullable TopicId followed;
+    private final Retry checks;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private List<Subscription> subscriptions = List.of();
 
@@ -56,6 +58,7 @@ public final class LeadershipWatcher implements AutoCloseable {
         this.topic = topic;
         this.shards = shards;
         this.loads = loads;
+        this.checks = new Retry("follow the leaders of " + topic.name());
         this.thread = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name(threadName).factory());
     }
@@ -68,9 +71,8 @@ public final class LeadershipWatcher implements AutoCloseable {
 
     /** Schedules a shard to be unloaded and loaded again. Thread-safe. */
     public void reload(int partition) {
-        if (toReload.add(partition)) {
-            checkAfter(RELOAD_DELAY);
-        }
+        toReload.add(partition);
+        checkAfter(loads.retries().remaining(partition).plus(RELOAD_DELAY));
     }
 
     /** Stops the thread. Shards stay loaded. */
@@ -93,6 +95,8 @@ public final class LeadershipWatcher implements AutoCloseable {
         if (topic.state()
                 .filter(state -> state.id().equals(partition.topicId()))
                 .isPresent()) {
+            // The replica may be online again, for instance after a recovery.
+            loads.retries().retryNow(number -> number == partition.partition());
             checkSoon();
         }
     }
@@ -121,9 +125,10 @@ public final class LeadershipWatcher implements AutoCloseable {
                 followed = null;
             }
             state.ifPresent(this::follow);
+            checks.succeeded();
         } catch (RuntimeException e) {
-            LOG.atError().setCause(e).addKeyValue("topic", topic.name()).log("Could not check for leader changes");
-            checkAfter(RELOAD_DELAY);
+            checks.failed(e);
+            checkAfter(checks.remaining().plus(RELOAD_DELAY));
         }
     }
 
@@ -138,7 +143,7 @@ public final class LeadershipWatcher implements AutoCloseable {
     }
 
     private void follow(int partition, Outcome<PartitionLeader> outcome) {
-        boolean reload = toReload.remove(partition);
+        boolean reload = loads.retries().isDue(partition) && toReload.remove(partition);
         var led = ledEpochs.get(partition);
         if (outcome instanceof Outcome.Done<PartitionLeader>(var leader) && leader.here()) {
             if (led != null && (reload || led != leader.epoch())) {
@@ -156,11 +161,13 @@ public final class LeadershipWatcher implements AutoCloseable {
             }
         } else if (led != null) {
             resign(partition);
+            loads.retries().retainIf(number -> number != partition);
         }
     }
 
     private void resign(int partition) {
         ledEpochs.remove(partition);
+        toReload.remove(partition);
         shards.resigned(partition);
         loads.abandon(partition);
     }

@@ -4,6 +4,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.kafka.api.TopicIds;
 import io.takhin.daemon.port.ClusterState;
+import io.takhin.daemon.retry.Retries;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorShard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Deletes a shard's state of deleted topics after each load. Kafka's coordinators try that only once, at the deletion,
@@ -39,7 +41,7 @@ public final class MissedDeletions<S extends CoordinatorShard<CoordinatorRecord>
 
     private static final Logger LOG = LoggerFactory.getLogger(MissedDeletions.class);
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration RETRY_MIN = Duration.ofSeconds(1);
 
     /**
      * What a coordinator stores about topics. Topics are given as their names by id; a name is empty if the state is
@@ -61,6 +63,9 @@ public final class MissedDeletions<S extends CoordinatorShard<CoordinatorRecord>
 
     /** The last load of each shard, until its deletions are done. */
     private final Map<TopicPartition, Load> pending = new ConcurrentHashMap<>();
+
+    private final Retries<TopicPartition> retries =
+            new Retries<>(name -> "delete the state of deleted topics in " + name, System::nanoTime);
 
     /** Wraps the loader of a runtime. {@code runtime} is called only after a load. */
     public MissedDeletions(
@@ -104,8 +109,10 @@ public final class MissedDeletions<S extends CoordinatorShard<CoordinatorRecord>
                     var cause = Errors.maybeUnwrapException(failure);
                     if (cause == null || cause instanceof NotCoordinatorException || !load.equals(pending.get(name))) {
                         pending.remove(name, load);
+                        retries.retainIf(pending::containsKey);
                     } else if (isTransient(cause)) {
-                        deleteAfter(RETRY, name, load);
+                        retries.failed(name, cause, Level.DEBUG, RETRY_MIN);
+                        deleteAfter(retries.remaining(name), name, load);
                     } else {
                         pending.remove(name, load);
                         LOG.atError()

@@ -1,5 +1,6 @@
 package io.takhin.daemon.kafka.coordinator;
 
+import io.takhin.daemon.retry.Retries;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +17,19 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class PartitionLoads {
 
     private final Map<Integer, Load> inProgress = new ConcurrentHashMap<>();
+
+    private final Retries<Integer> retries;
+
+    /** Tracks the loads of a topic's partitions; the name is for the log. */
+    public PartitionLoads(String topic) {
+        this.retries =
+                new Retries<>(number -> "load the coordinator's state in " + topic + "-" + number, System::nanoTime);
+    }
+
+    /** The backoff of each partition whose last load has failed. */
+    Retries<Integer> retries() {
+        return retries;
+    }
 
     /**
      * A load in progress.

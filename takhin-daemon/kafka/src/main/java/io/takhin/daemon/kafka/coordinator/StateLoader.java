@@ -8,6 +8,7 @@ import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
@@ -25,6 +28,7 @@ import org.apache.kafka.coordinator.common.runtime.Deserializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Loads a partition of coordinator state from its log up to the high watermark, and then opens the log for writing. No
@@ -105,8 +109,13 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
             @Nullable Throwable failure) {
         boolean reported = !abandoned.isDone();
         if (reported && failure != null) {
-            result.completeExceptionally(loadFailure(name, failure));
+            var cause = Errors.maybeUnwrapException(failure);
+            var delayMin = cause instanceof StateTooLargeException ? TOO_LARGE_RETRY : LeadershipWatcher.RELOAD_DELAY;
+            boolean isExpected = cause instanceof ApiException || cause instanceof UncheckedIOException || cause instanceof StateTooLargeException;
+            loads.retries().failed(name.partition(), cause, isExpected ? Level.WARN : Level.ERROR, delayMin);
+            result.completeExceptionally(new LoadFailedException(name, failure));
         } else if (reported) {
+            loads.retries().succeeded(name.partition());
             result.complete(summary);
         }
         if (!reported || failure != null) {
@@ -114,17 +123,21 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
         }
         loads.end(name.partition());
         if (reported && failure != null) {
-            if (failure.getCause() instanceof StateTooLargeException) {
-                CompletableFuture.delayedExecutor(TOO_LARGE_RETRY.toMillis(), TimeUnit.MILLISECONDS, threads)
-                        .execute(() -> logs.loadFailed(name));
-            } else {
-                logs.loadFailed(name);
-            }
+            logs.loadFailed(name);
         }
     }
 
-    private static NotLeaderOrFollowerException loadFailure(TopicPartition name, Throwable failure) {
-        return new NotLeaderOrFollowerException("can't load the state of " + name, failure);
+    /** Whether a failure is that of a load, which this class has logged if it is new. */
+    public static boolean isLoadFailure(Throwable failure) {
+        return Errors.maybeUnwrapException(failure) instanceof LoadFailedException;
+    }
+
+    private static final class LoadFailedException extends NotLeaderOrFollowerException {
+        private static final long serialVersionUID = 1L;
+
+        LoadFailedException(TopicPartition name, Throwable failure) {
+            super("can't load the state of " + name + ": " + failure, failure);
+        }
     }
 
     @Override
@@ -153,7 +166,7 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
             requireNotAbandoned(name, abandoned);
             long highWatermark = result.highWatermark();
             if (offset < highWatermark && result.records().sizeBytes() > 0) {
-                var records = records(result, name);
+                var records = records(result);
                 offset = replay.replay(records, offset);
                 logs.sizes().count(name.partition(), records);
                 logs.sizes().checkLoad(name);
@@ -189,12 +202,12 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
         return done(await(records.read(partition, request), name), name);
     }
 
-    private static MemoryRecords records(ReadResult result, TopicPartition name) {
+    private static MemoryRecords records(ReadResult result) {
         var buffer = ByteBuffer.allocate(result.records().sizeBytes());
         try {
             result.records().read(buffer, 0);
         } catch (IOException e) {
-            throw new IllegalStateException("can't read the state of " + name + ": " + e.getMessage(), e);
+            throw new UncheckedIOException(e);
         }
         return MemoryRecords.readableRecords(buffer.flip());
     }
@@ -216,7 +229,7 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
             Thread.currentThread().interrupt();
             throw new NotLeaderOrFollowerException("loading " + name + " was interrupted", e);
         } catch (ExecutionException | TimeoutException e) {
-            throw loadFailure(name, e);
+            throw new LoadFailedException(name, e);
         }
     }
 }

@@ -89,7 +89,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
                         Integer.toString(CoordinatorConfigs.BATCH_BYTES),
                         TopicConfig.SEGMENT_BYTES_CONFIG,
                         Integer.toString(CoordinatorConfigs.SEGMENT_BYTES)));
-        var loads = new PartitionLoads();
+        var loads = new PartitionLoads(topic.name());
         this.watcher = new LeadershipWatcher(backend, topic, shards, loads, "takhin-group-leadership");
         this.sizes = new StateSizes(topic, limit, new ConsumerGroupMemory());
         this.logs = new StateLogs(records, topic, CoordinatorConfigs.COMMIT_TIMEOUT, watcher::reload, check, sizes);

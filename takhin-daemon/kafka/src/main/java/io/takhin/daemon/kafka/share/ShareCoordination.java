@@ -90,7 +90,7 @@ public final class ShareCoordination implements AutoCloseable {
     private final RecordBatches records;
     private final CoordinatorTopic topic;
     private final StateLimit limit;
-    private final PartitionLoads loads = new PartitionLoads();
+    private final PartitionLoads loads;
     private final LeadershipWatcher watcher;
     private final StateLogs logs;
     private final AtomicBoolean watching = new AtomicBoolean();
@@ -125,6 +125,7 @@ public final class ShareCoordination implements AutoCloseable {
                         "producer",
                         TopicConfig.SEGMENT_BYTES_CONFIG,
                         Integer.toString(SEGMENT_BYTES)));
+        this.loads = new PartitionLoads(topic.name());
         this.watcher = new LeadershipWatcher(backend, topic, new Shards(), loads, "takhin-share-leadership");
         var sizes = new StateSizes(
                 topic, limit, (key, value) -> PARTITION_BYTES + RANGE_FACTOR * (key.remaining() + value.remaining()));

@@ -65,7 +65,7 @@ final class TxnRuntime implements LeadershipWatcher.Shards {
                         TopicConfig.SEGMENT_BYTES_CONFIG,
                         Integer.toString(settings.segmentBytes())));
         this.sizes = new StateSizes(topic, limit, new TxnMemory());
-        var loads = new PartitionLoads();
+        var loads = new PartitionLoads(topic.name());
         this.watcher = new LeadershipWatcher(backend, topic, this, loads, THREADS + "leadership");
         this.logs = new StateLogs(
                 records, topic, settings.appendTimeout(), watcher::reload, StateLogs.TransactionCheck.NONE, sizes);

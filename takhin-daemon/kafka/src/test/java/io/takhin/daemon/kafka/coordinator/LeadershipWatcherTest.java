@@ -15,7 +15,9 @@ import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.PartitionLeader;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +29,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.event.Level;
 
 /** Only events make the watcher look at the partitions: each step waits for the calls that follow from one event. */
 class LeadershipWatcherTest {
@@ -39,6 +42,7 @@ class LeadershipWatcherTest {
     private volatile MetadataImage image = MetadataImage.EMPTY;
     private volatile Consumer<MetadataImage> onMetadata = _ -> {};
     private volatile Consumer<PartitionId> onLeadership = _ -> {};
+    private final PartitionLoads loads = new PartitionLoads("state");
     private LeadershipWatcher watcher;
 
     @BeforeEach
@@ -61,7 +65,7 @@ class LeadershipWatcherTest {
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
         var topic = new CoordinatorTopic(backend, new KafkaTopicConfigRules(Map.of()), "state", 2, Map.of());
-        watcher = new LeadershipWatcher(backend, topic, new Recorded(), new PartitionLoads(), "takhin-test-watcher");
+        watcher = new LeadershipWatcher(backend, topic, new Recorded(), loads,  "takhin-test-watcher");
         watcher.start();
     }
 
@@ -136,6 +140,26 @@ class LeadershipWatcherTest {
         lead(FIRST, 0, true, 4);
         assertCalls("created 2", "elected 0 in 4");
         watcher.reload(0);
+        assertCalls("resigned 0", "elected 0 in 4");
+    }
+
+    @Test
+    void loadsAFailedShardAgainOnlyAfterItsBackoffOrAChangeOfItsReplica() throws InterruptedException {
+        // Given
+        create(FIRST);
+        lead(FIRST, 0, true, 4);
+        assertCalls("created 2", "elected 0 in 4");
+        lead(FIRST, 1, true, 4);
+        assertCalls("elected 1 in 4");
+        loads.retries().failed(0, new IOException("damaged"), Level.WARN, Duration.ofHours(1));
+
+        // When
+        watcher.reload(0);
+        watcher.reload(1);
+
+        // Then
+        assertCalls("resigned 1", "elected 1 in 4");
+        lead(FIRST, 0, true, 4);
         assertCalls("resigned 0", "elected 0 in 4");
     }
 

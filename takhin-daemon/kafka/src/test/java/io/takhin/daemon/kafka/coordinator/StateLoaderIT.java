@@ -53,7 +53,7 @@ class StateLoaderIT {
     @TempDir
     private Path directory;
 
-    private final PartitionLoads loads = new PartitionLoads();
+    private final PartitionLoads loads = new PartitionLoads(NAME.topic());
     private final ConcurrentLinkedQueue<String> events = new ConcurrentLinkedQueue<>();
     private KafkaTestNode node;
     private CoordinatorTopic topic;
@@ -121,7 +121,7 @@ class StateLoaderIT {
         // Then it is not tried again at once
         assertThrows(CompletionException.class, load::join);
         await(() -> loads.ended(0).isDone());
-        assertEquals(List.of(), List.copyOf(events));
+        assertTrue(loads.retries().remaining(0).toSeconds() > 10);
         assertEquals(0, limit.usage().usedBytes());
         assertTrue(limit.warning().orElseThrow().startsWith("state-0 is not loaded: test-state uses 0 of 0 bytes"));
     }
