@@ -1,5 +1,6 @@
 package io.takhin.common.net;
 
+import io.takhin.common.Attempts;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
@@ -7,7 +8,6 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Accepts the connections of a listener until it is closed. If accepting fails, for instance because no file
@@ -27,7 +27,7 @@ public final class AcceptLoop implements AutoCloseable {
 
     private final ServerSocketChannel listener;
     private final Handler handler;
-    private final Consumer<IOException> failures;
+    private final Attempts attempts;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
 
@@ -43,12 +43,13 @@ public final class AcceptLoop implements AutoCloseable {
      * Creates the loop; {@link #start} starts it.
      *
      * @param name the name of its thread
-     * @param failures receives the reason whenever a connection could not be accepted
+     * @param attempts receives the result of each attempt to accept a connection. Its backoff is ignored, because
+     *     clients are waiting
      */
-    public AcceptLoop(String name, ServerSocketChannel listener, Handler handler, Consumer<IOException> failures) {
+    public AcceptLoop(String name, ServerSocketChannel listener, Handler handler, Attempts attempts) {
         this.listener = listener;
         this.handler = handler;
-        this.failures = failures;
+        this.attempts = attempts;
         // A platform thread, because a virtual one would be scheduled after the virtual threads of all earlier
         // connections.
         this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
@@ -63,10 +64,11 @@ public final class AcceptLoop implements AutoCloseable {
         while (!isClosed()) {
             try {
                 handler.accept(listener.accept());
+                attempts.succeeded();
             } catch (ClosedChannelException e) {
                 return;
             } catch (IOException e) {
-                failures.accept(e);
+                attempts.failed(e);
                 awaitRetry();
             }
         }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.metrics;
 
+import io.takhin.daemon.retry.Retry;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,7 @@ final class MetricsSampler implements AutoCloseable {
 
     private final ConsumerLags lags;
     private final Runnable node;
+    private final Retry lagRetry = new Retry("measure the lag of consumer groups");
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             2, Thread.ofPlatform().daemon().name("takhin-metrics-", 0).factory());
 
@@ -37,15 +39,8 @@ final class MetricsSampler implements AutoCloseable {
         // The first measurement is delayed, because a starting node has more urgent work.
         schedule(INTERVAL_NANOS);
         // On a thread of its own, because a coordinator on another node can be slow to answer.
-        var _ = executor.scheduleAtFixedRate(this::measureNode, INTERVAL_NANOS, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
-    }
-
-    private void measureNode() {
-        try {
-            node.run();
-        } catch (RuntimeException e) {
-            LOG.atWarn().setCause(e).log("Could not measure the node; will retry");
-        }
+        var retry = new Retry("measure the node");
+        var _ = executor.scheduleAtFixedRate(() -> retry.runIfDue(node::run), INTERVAL_NANOS, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
     }
 
     private void schedule(long delayNanos) {
@@ -61,11 +56,12 @@ final class MetricsSampler implements AutoCloseable {
         boolean complete = true;
         try {
             complete = lags.measure();
+            lagRetry.succeeded();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return;
         } catch (RuntimeException e) {
-            LOG.atWarn().setCause(e).log("Could not measure the lag of consumer groups; will retry");
+            lagRetry.failed(e);
         }
         // An incomplete measurement mostly waited for a coordinator, which takes no CPU time, so it adds no pause.
         long busyNanos = complete ? System.nanoTime() - startNanos : 0;

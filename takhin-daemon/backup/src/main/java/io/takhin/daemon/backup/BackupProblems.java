@@ -1,8 +1,10 @@
 package io.takhin.daemon.backup;
 
+import io.takhin.daemon.retry.Retry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -21,10 +23,13 @@ final class BackupProblems {
     private static final Duration TOLERANCE_MAX = Duration.ofMinutes(5);
 
     /** Tracks failures to store restore points or, on nodes other than the metadata leader, to reach the store. */
-    final FailureTracker storing = new FailureTracker("the backup can't be stored");
+    final Retry storing;
 
     /** The failures of checks and expiry. */
-    final FailureTracker maintaining = new FailureTracker("the backup can't be checked or expired");
+    final Retry maintaining;
+
+    /** How long the store had made no progress when the present failures of {@link #storing} began. */
+    private volatile Duration stalledBefore = Duration.ZERO;
 
     private final String url;
     private final Duration interval;
@@ -33,10 +38,20 @@ final class BackupProblems {
     /**
      * Creates an instance. {@code unanswered} supplies how long the oldest request to the store has made no progress.
      */
-    BackupProblems(String url, Duration interval, Supplier<Duration> unanswered) {
+    BackupProblems(String url, Duration interval, Supplier<Duration> unanswered, LongSupplier nanos) {
+        this.storing = new Retry("store the backup", nanos);
+        this.maintaining = new Retry("check or expire the backup", nanos);
         this.url = url;
         this.interval = interval;
         this.unanswered = unanswered;
+    }
+
+    /** Records a failure to store, after the store has made no progress for some time. Called by one thread. */
+    void storingFailed(Exception cause, Duration stalled) {
+        if (storing.failure().isEmpty()) {
+            stalledBefore = stalled;
+        }
+        storing.failed(cause);
     }
 
     /** How long a failure must last before the health report shows it. */
@@ -46,20 +61,24 @@ final class BackupProblems {
 
     /** Returns why no restore point has been stored for the given time, if the store fails or does not answer. */
     Optional<String> storingFailure(Duration minDuration) {
-        return failure(storing, minDuration).or(this::unresponsive);
+        return notStored(minDuration).or(this::unresponsive);
     }
 
     /** Like {@link #storingFailure}, but includes the failures of checks and expiry. */
     Optional<String> failure(Duration minDuration) {
-        return failure(storing, minDuration)
-                .or(() -> failure(maintaining, minDuration))
+        return notStored(minDuration)
+                .or(() -> failure(maintaining, minDuration, "checked or expired"))
                 .or(this::unresponsive);
     }
 
-    private static Optional<String> failure(FailureTracker task, Duration minDuration) {
+    private Optional<String> notStored(Duration minDuration) {
+        return failure(storing, minDuration.minus(stalledBefore), "stored");
+    }
+
+    private static Optional<String> failure(Retry task, Duration minDuration, String what) {
         return task.failure()
-                .filter(failure -> System.nanoTime() - failure.sinceNanos() >= minDuration.toNanos())
-                .map(FailureTracker.Failure::reason);
+                .filter(failure -> failure.duration().compareTo(minDuration) >= 0)
+                .map(failure -> "the backup can't be " + what + ": " + failure.reason());
     }
 
     private Optional<String> unresponsive() {

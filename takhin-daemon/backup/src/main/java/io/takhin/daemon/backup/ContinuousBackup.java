@@ -39,7 +39,7 @@ final class ContinuousBackup implements AutoCloseable {
 
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
+    private static final Duration MAINTENANCE_BACKOFF = Duration.ofSeconds(30);
     private static final Duration FLUSH_BACKOFF = Duration.ofMillis(200);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -80,8 +80,6 @@ final class ContinuousBackup implements AutoCloseable {
     private volatile Reported reported;
 
     private Future<?> maintenance = CompletableFuture.completedFuture(null);
-    private Duration backoff = TICK;
-    private long maintenanceNanos;
     private long pointNanos;
     private long probeNanos;
 
@@ -108,7 +106,7 @@ final class ContinuousBackup implements AutoCloseable {
         this.backend = offsets.backend();
         this.peers = offsets.peers();
         this.store = new MeteredStore(options.store());
-        this.problems = new BackupProblems(options.url(), options.interval(), store::unanswered);
+        this.problems = new BackupProblems(options.url(), options.interval(), store::unanswered, nanos);
         this.uploader = new Uploader(logs, store, options);
         this.cluster = new LeadingCluster(offsets, uploader, options.bytesPerSecond(), closing);
         this.searches = new BackupSearches(options, backend, store, cluster, threads);
@@ -139,20 +137,18 @@ final class ContinuousBackup implements AutoCloseable {
             long pauseNanos = Math.min(TICK.toNanos(), cluster.leads() ? lead() : follow());
             if (problems.storing.failure().isPresent()) {
                 // Storing works again, so a check that may have failed for the same reason is retried at once.
-                maintenanceNanos = nanos.getAsLong();
+                problems.maintaining.retryNow();
             }
-            problems.storing.recordSuccess();
-            backoff = TICK;
+            problems.storing.succeeded();
             return pauseNanos;
         } catch (IOException | RuntimeException e) {
-            problems.storing.fails(e, store.failingSinceNanos());
+            problems.storingFailed(e, Duration.ofNanos(System.nanoTime() - store.failingSinceNanos()));
             if (flushes.isWanted()) {
                 return FLUSH_BACKOFF.toNanos();
             }
-            var pause = backoff;
-            backoff = Collections.min(
-                    List.of(backoff.multipliedBy(2), cluster.leads() ? BACKOFF_MAX : TICK, options.interval()));
-            return pause.toNanos();
+            // Other nodes only poll the leader, which is cheap, and they must notice when they become the leader.
+            long pauseNanos = cluster.leads() ? problems.storing.remaining().toNanos() : 0;
+            return Math.min(Math.max(pauseNanos, TICK.toNanos()), options.interval().toNanos());
         }
     }
 
@@ -231,7 +227,7 @@ final class ContinuousBackup implements AutoCloseable {
                         expiry));
         sessionNanos = nanos.getAsLong();
         pointNanos = sessionNanos;
-        maintenanceNanos = sessionNanos;
+        problems.maintaining.retryNow();
         maintainIfDue(opened);
         awaitMaintenance(flushes.isWanted() ? Duration.ZERO : FIRST_CHECK_TIMEOUT);
         session = opened;
@@ -248,19 +244,13 @@ final class ContinuousBackup implements AutoCloseable {
     }
 
     private void maintainIfDue(BackupSession current) {
-        boolean backsOff = problems.maintaining.failure().isPresent() && nanos.getAsLong() - maintenanceNanos < 0;
         if (maintenance.isDone()
-                && !backsOff
+                && problems.maintaining.isDue()
                 && !current.isEnded()
                 && current.maintenance().isDue()) {
-            maintenanceNanos = nanos.getAsLong() + Math.min(options.interval().toNanos(), BACKOFF_MAX.toNanos());
             maintenance = checks.submit(() -> {
-                try {
-                    current.maintenance().run();
-                    problems.maintaining.recordSuccess();
-                } catch (IOException | RuntimeException e) {
-                    problems.maintaining.fails(e, System.nanoTime());
-                }
+                problems.maintaining.run(current.maintenance()::run);
+                problems.maintaining.delayAtLeast(Collections.min(List.of(options.interval(), MAINTENANCE_BACKOFF)));
             });
         }
     }
@@ -276,7 +266,7 @@ final class ContinuousBackup implements AutoCloseable {
             session = null;
             gaps = new GapLog();
         }
-        problems.maintaining.recordSuccess();
+        problems.maintaining.succeeded();
         expiry.restart();
         flushes.refuse();
         long nowNanos = nanos.getAsLong();

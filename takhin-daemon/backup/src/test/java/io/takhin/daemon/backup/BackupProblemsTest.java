@@ -13,7 +13,7 @@ class BackupProblemsTest {
     private static final Duration DAY = Duration.ofDays(1);
 
     private Duration unanswered = Duration.ZERO;
-    private final BackupProblems problems = new BackupProblems("s3://b", Duration.ofMinutes(1), () -> unanswered);
+    private final BackupProblems problems = new BackupProblems("s3://b", Duration.ofMinutes(1), () -> unanswered, () -> 0);
 
     @Test
     void reportsAStoreThatHangsAsSoonAsOneThatRefuses() {
@@ -23,10 +23,10 @@ class BackupProblemsTest {
             assertEquals(due, problems.failure(problems.tolerance()).isPresent());
 
             unanswered = Duration.ZERO;
-            problems.storing.fails(new IOException("denied"), System.nanoTime() - lasted.toNanos());
+            problems.storingFailed(new IOException("denied"), lasted);
             assertEquals(due, problems.failure(problems.tolerance()).isPresent());
 
-            problems.storing.recordSuccess();
+            problems.storing.succeeded();
             assertEquals(Optional.empty(), problems.failure(Duration.ZERO));
         }
     }
@@ -34,7 +34,7 @@ class BackupProblemsTest {
     @Test
     void reportsAFailingExpiryButLetsDeletionsWaitForARestorePoint() {
         // When
-        problems.maintaining.fails(new IOException("denied"), System.nanoTime());
+        problems.maintaining.failed(new IOException("denied"));
 
         // Then
         assertEquals(Optional.of("the backup can't be checked or expired: denied"), problems.failure(Duration.ZERO));

@@ -19,6 +19,7 @@ import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.PartitionScans;
 import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.RetentionLimit;
+import io.takhin.daemon.retry.Retry;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.group.ReplicaMaintenance;
 import java.time.Clock;
@@ -100,10 +101,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 Duration.ofMillis(500),
                 "install copied snapshots",
                 () -> each(groups.all(), ReplicaMaintenance::installCopiedSnapshot));
-        every(
-                Duration.ofSeconds(2),
-                "recover replicas",
-                () -> each(groups.data().stream(), ReplicaMaintenance::recover));
+        every(Duration.ofSeconds(2), "recover replicas", this::recoverReplicas);
         onChange("open and remove replicas", hosting);
         every(Duration.ofSeconds(1), "place topics", this::reconcile);
         everyFixed(
@@ -116,11 +114,12 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 Duration.ofSeconds(1),
                 "take snapshots of partitions that were handed over",
                 () -> groups.data().stream()
-                        .filter(group -> group.machine().isComplete()
+                        .filter(group -> group.snapshotter().isDue()
+                                && group.machine().isComplete()
                                 && (!group.machine().isDurable()
                                         || group.machine().hasUnsavedHandover()))
                         .forEach(group -> group.states().snapshot()));
-        scanEvery(options.tuning().retentionInterval(), "retention", this::retain);
+        scanEvery(options.tuning().retentionInterval(), "delete expired records", this::retain);
         scanEvery(options.tuning().retentionInterval(), "forget producers", this::forget);
         everyFixed(ProducerMemory.CHECK_INTERVAL, "free memory of producers", this::freeProducerMemory);
         threads.every(PacedTasks.TICK, paced::tick);
@@ -134,7 +133,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
 
     @Override
     public void onChange(String what, Runnable task) {
-        var serial = new SerialTask(what, task, threads.work());
+        var serial = serial(what, task);
         subscriptions.add(groups.signals().onCluster(() -> {
             if (!groups.signals().isAtRest()) {
                 serial.changed();
@@ -146,7 +145,11 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
 
     @Override
     public void every(Duration interval, Duration intervalAtRest, String what, Runnable task) {
-        paced.add(interval, intervalAtRest, new SerialTask(what, task, threads.work())::start);
+        paced.add(interval, intervalAtRest, serial(what, task)::start);
+    }
+
+    private SerialTask serial(String what, Runnable task) {
+        return new SerialTask(new Retry(what, groups.time()::nanoTime), task, threads.work());
     }
 
     /**
@@ -154,7 +157,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
      * cluster's state.
      */
     private void everyFixed(Duration interval, String what, Runnable task) {
-        threads.every(interval, new SerialTask(what, task, threads.work())::start);
+        threads.every(interval, serial(what, task)::start);
     }
 
     /**
@@ -180,6 +183,13 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         if (space.refusal().isPresent()) {
             groups.signals().unsettled();
         }
+    }
+
+    private void recoverReplicas() {
+        if (member.monitor().anyJustReturned()) {
+            groups.replicas().offline().retryNow();
+        }
+        each(groups.data().stream(), ReplicaMaintenance::recover);
     }
 
     private static void each(Stream<? extends RaftReplica> replicas, Consumer<ReplicaMaintenance> task) {

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.common.Attempts;
 import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
@@ -8,6 +9,7 @@ import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.NodeTime;
+import io.takhin.daemon.retry.Retry;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.apply.RaftGroupEvents;
 import io.takhin.raft.apply.RaftGroupMachine;
@@ -35,6 +37,7 @@ final class RaftEvents implements RaftGroupEvents {
 
     private final FaultHandler faults;
     private final RaftGroupIds ids;
+    private final NodeTime time;
     private final Executor afterLeaving;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final AtomicBoolean failed = new AtomicBoolean();
@@ -44,11 +47,12 @@ final class RaftEvents implements RaftGroupEvents {
     record Parts(RaftGroups groups, NodeThreads threads, Peers peers, MemberTasks member, Runnable close) {}
 
     RaftEvents(FaultHandler faults, RaftGroupIds ids, NodeTime time) {
-        this(faults, ids, time.after(AFTER_LEAVING));
+        this(faults, ids, time, time.after(AFTER_LEAVING));
     }
 
     /** Uses another delay to wait for the confirmation of a removal; for tests. */
-    RaftEvents(FaultHandler faults, RaftGroupIds ids, Executor afterLeaving) {
+    RaftEvents(FaultHandler faults, RaftGroupIds ids, NodeTime time, Executor afterLeaving) {
+        this.time = time;
         this.faults = faults;
         this.ids = ids;
         this.afterLeaving = afterLeaving;
@@ -98,6 +102,11 @@ final class RaftEvents implements RaftGroupEvents {
             // An election shows that a majority runs, which the last poll may not have found.
             connected.threads.work().execute(connected.member.monitor()::query);
         }
+    }
+
+    @Override
+    public Attempts attempts(UUID group, String task) {
+        return new Retry(task + " of " + ids.name(group), time::nanoTime);
     }
 
     @Override

@@ -1,26 +1,21 @@
 package io.takhin.daemon.cluster;
 
+import io.takhin.daemon.retry.Retry;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Runs a task in the background, never twice at the same time. Thread-safe; no method blocks. */
+/** Runs a task in the background, never twice at the same time, and not during the backoff after a failure. Thread-safe; no method blocks. */
 final class SerialTask {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SerialTask.class);
-
-    private final String what;
+    private final Retry retry;
     private final Runnable task;
     private final Executor background;
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean changed;
-    /** The failure of the previous run, empty for none. Only the running task accesses this field. */
-    private String failure = "";
 
-    SerialTask(String what, Runnable task, Executor background) {
-        this.what = what;
+    SerialTask(Retry retry, Runnable task, Executor background) {
+        this.retry = retry;
         this.task = task;
         this.background = background;
     }
@@ -39,22 +34,15 @@ final class SerialTask {
         try {
             background.execute(this::runTask);
         } catch (RejectedExecutionException e) {
+            // The task is skipped until its next run.
             started.set(false);
-            LOG.atDebug().addKeyValue("task", what).log("A maintenance task was skipped until its next run");
         }
     }
 
     private void runTask() {
         changed = false;
         try {
-            task.run();
-            failure = "";
-        } catch (RuntimeException e) {
-            // A repeated failure is logged only once, because the task may be retried many times a second.
-            if (!e.toString().equals(failure)) {
-                failure = e.toString();
-                LOG.atError().addKeyValue("task", what).setCause(e).log("A maintenance task failed");
-            }
+            retry.runIfDue(task::run);
         } finally {
             started.set(false);
         }

@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.port.NodeTime;
 import io.takhin.daemon.port.RecordedFaults;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -15,7 +16,7 @@ class RaftEventsTest {
     private final Queue<Runnable> later = new ArrayDeque<>();
 
     private RaftEvents events() {
-        return new RaftEvents(faults, ids, later::add);
+        return new RaftEvents(faults, ids, NodeTime.SYSTEM, later::add);
     }
 
     @Test

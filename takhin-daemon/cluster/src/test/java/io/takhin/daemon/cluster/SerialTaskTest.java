@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.takhin.daemon.retry.Retry;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,7 +16,7 @@ class SerialTaskTest {
     @Test
     void aTaskIsNotStartedAgainBeforeItsPreviousRunHasEnded() {
         // Given
-        var task = new SerialTask("test", runs::incrementAndGet, background::add);
+        var task = new SerialTask(new Retry("test", () -> 0), runs::incrementAndGet, background::add);
         task.start();
 
         // When
@@ -36,7 +37,7 @@ class SerialTaskTest {
     @Test
     void eventsBeforeARunNeedNoOtherRun() {
         // Given
-        var task = new SerialTask("test", runs::incrementAndGet, background::add);
+        var task = new SerialTask(new Retry("test", () -> 0), runs::incrementAndGet, background::add);
         task.changed();
         task.changed();
 
@@ -52,7 +53,7 @@ class SerialTaskTest {
         // Given
         var events = new ArrayDeque<Runnable>();
         var task = new SerialTask(
-                "test",
+                new Retry("test", () -> 0),
                 () -> {
                     runs.incrementAndGet();
                     events.forEach(Runnable::run);
@@ -76,7 +77,7 @@ class SerialTaskTest {
     void aTaskIsStartedAgainAfterItFailed() {
         // Given
         var task = new SerialTask(
-                "test",
+                new Retry("test", () -> 0),
                 () -> {
                     throw new IllegalStateException("attempt " + runs.incrementAndGet());
                 },
@@ -93,7 +94,7 @@ class SerialTaskTest {
     @Test
     void aTaskIsStartedAgainAfterItWasRejected() {
         // Given
-        var task = new SerialTask("test", runs::incrementAndGet, _ -> {
+        var task = new SerialTask(new Retry("test", () -> 0), runs::incrementAndGet, _ -> {
             throw new RejectedExecutionException("attempt " + runs.incrementAndGet());
         });
 

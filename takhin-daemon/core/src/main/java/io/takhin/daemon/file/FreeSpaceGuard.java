@@ -2,6 +2,7 @@ package io.takhin.daemon.file;
 
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.retry.Retry;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -20,6 +21,7 @@ public final class FreeSpaceGuard {
 
     private final FreeSpace disk;
     private final long reserveBytes;
+    private final Retry reads = new Retry("read the free disk space");
     private volatile Optional<Rejection> refusal = Optional.empty();
     private volatile long spareBytes;
     private volatile boolean roomForCoordinators;
@@ -59,8 +61,9 @@ public final class FreeSpaceGuard {
         long freeBytes;
         try {
             freeBytes = disk.usableBytes();
+            reads.succeeded();
         } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("Can't read the free disk space");
+            reads.failed(e);
             return;
         }
         spareBytes = Math.max(0, freeBytes - reserveBytes);

@@ -3,22 +3,19 @@ package io.takhin.daemon.direct;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.ProducerExpiry;
 import io.takhin.daemon.memory.ProducerMemory;
+import io.takhin.daemon.retry.Retry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Issues the commands that the leader of a data group would propose, and writes the {@link ProducerSnapshot}. All tasks
  * run on one thread, and each waits until the workers have applied its commands.
  */
 final class DataMaintenance {
-
-    private static final Logger LOG = LoggerFactory.getLogger(DataMaintenance.class);
 
     /**
      * The interval between producer snapshots. After a crash, the batches written in about this time are read again.
@@ -47,20 +44,14 @@ final class DataMaintenance {
                 ProducerMemory.CHECK_INTERVAL,
                 "free memory of producers",
                 () -> workers.memory().relief(ports.clock().millis()).forEach(workers::apply));
-        every(settings.expiry().checkInterval(), "retention", this::retain);
+        every(settings.expiry().checkInterval(), "delete expired records", this::retain);
         every(settings.expiry().checkInterval(), "forget producers", this::forget);
-        every(SNAPSHOT_INTERVAL, "snapshot", workers.snapshots()::write);
+        every(SNAPSHOT_INTERVAL, "take a snapshot", workers.snapshots()::write);
     }
 
     private void every(Duration interval, String name, Runnable task) {
-        Runnable guarded = () -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                LOG.atError().addKeyValue("task", name).setCause(e).log("A background task failed");
-            }
-        };
-        var _ = thread.scheduleWithFixedDelay(guarded, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        var retry = new Retry(name);
+        var _ = thread.scheduleWithFixedDelay(() -> retry.runIfDue(task::run), interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void followMetadata() {

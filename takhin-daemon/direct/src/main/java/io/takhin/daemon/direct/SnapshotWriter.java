@@ -2,11 +2,10 @@ package io.takhin.daemon.direct;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.retry.Retry;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the {@link ProducerSnapshot} recent enough for recovery. After a failure the previous snapshot stays valid, and
@@ -14,8 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotWriter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
-
+    private final Retry retry = new Retry("write the snapshot of the producers");
     private final DirectPorts ports;
     private final Supplier<List<DataGroupImage>> images;
 
@@ -34,8 +32,9 @@ final class SnapshotWriter {
             try {
                 ports.producers().write(current, ports.logs());
                 saved = current;
+                retry.succeeded();
             } catch (IOException e) {
-                LOG.atWarn().setCause(e).log("Could not write the snapshot of the producers");
+                retry.failed(e);
             }
         }
     }

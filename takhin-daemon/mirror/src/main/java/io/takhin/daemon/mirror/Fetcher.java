@@ -9,7 +9,9 @@ import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.MirroredBatches;
 import io.takhin.daemon.mirror.CopyTask.Step;
 import io.takhin.daemon.port.log.MirrorAppends;
+import io.takhin.daemon.retry.Retries;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -19,8 +21,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.event.Level;
 
 /**
  * Copies the partitions that this node leads here and one broker leads at the source, on a thread of its own.
@@ -85,8 +89,8 @@ final class Fetcher implements ContinuityCheck.Failures {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final ContinuityCheck continuity;
 
-    /** The partitions that have failed, with the time of their next attempt. */
-    private final Map<PartitionId, Long> delayed = new HashMap<>();
+    /** Logs only for debugging, because the mirror's status shows the failure of each partition. */
+    private final Retries<PartitionId> retries = new Retries<>(id -> "mirror partition " + id, System::nanoTime);
 
     /** The appends of the previous round that this fetcher has not waited for yet. */
     private Map<PartitionId, Pending> inFlight = Map.of();
@@ -111,6 +115,7 @@ final class Fetcher implements ContinuityCheck.Failures {
     /** Replaces the partitions, from the next round on. Thread-safe. */
     void assign(List<CopyTask> newTasks) {
         tasks = newTasks;
+        retries.retainIf(newTasks.stream().map(CopyTask::id).collect(Collectors.toSet())::contains);
     }
 
     /** Ends {@link #run} soon. Thread-safe. */
@@ -142,7 +147,6 @@ final class Fetcher implements ContinuityCheck.Failures {
 
     private List<Step> steps() {
         long nowMs = System.currentTimeMillis();
-        delayed.values().removeIf(dueMs -> dueMs <= nowMs);
         var steps = new ArrayList<Step>();
         var crowded = worker.producers().overLimit();
         for (var task : tasks) {
@@ -152,7 +156,7 @@ final class Fetcher implements ContinuityCheck.Failures {
                                 "the source has too many transactional producers for this node's heap; waiting for"
                                         + " some to expire",
                                 nowMs);
-            } else if (!delayed.containsKey(task.id()) && worker.copies(task.id())) {
+            } else if (retries.isDue(task.id()) && worker.copies(task.id())) {
                 step(task, nowMs).ifPresent(steps::add);
             }
         }
@@ -282,6 +286,7 @@ final class Fetcher implements ContinuityCheck.Failures {
                                     new MirrorAppends(ports.records())
                                             .append(step.task().id(), batches)));
                 } else if (!inFlight.containsKey(step.task().id())) {
+                    retries.succeeded(step.task().id());
                     step.task().lag().copied(after, -1);
                 }
                 return size;
@@ -309,7 +314,8 @@ final class Fetcher implements ContinuityCheck.Failures {
         switch (MirrorPorts.await(pending.outcome, MirrorPorts.TIMEOUT)) {
             case Outcome.Done<Appended> _ -> {
                 // Does not clear a failure from the round that ran while this append was in flight.
-                if (!delayed.containsKey(step.task().id())) {
+                if (retries.isDue(step.task().id())) {
+                    retries.succeeded(step.task().id());
                     step.task().lag().copied(pending.next.progress(), pending.lastTimestampMs);
                 }
                 worker.producers().appended(step.task().id(), pending.transactionalBatches);
@@ -337,7 +343,7 @@ final class Fetcher implements ContinuityCheck.Failures {
         if (closing.getCount() > 0) {
             long nowMs = System.currentTimeMillis();
             continuity.forget(step);
-            delayed.put(step.task().id(), nowMs + BACKOFF_MS);
+            retries.failed(step.task().id(), new IOException(reason), Level.DEBUG, Duration.ofMillis(BACKOFF_MS));
             step.task().lag().failed(reason, nowMs);
             worker.sourceChanged();
         }

@@ -9,6 +9,7 @@ import io.takhin.daemon.core.metadata.MirrorChange;
 import io.takhin.daemon.core.metadata.MirrorStop;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.ChangeOptions;
+import io.takhin.daemon.retry.Retry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,10 +61,12 @@ final class MirrorWorker implements Fetcher.Worker {
     private final Map<HostPort, Fetcher> fetchers = new HashMap<>();
 
     private long layoutMs;
+    private final Retry lookups;
 
     MirrorWorker(Mirror mirror, MirrorPorts ports) {
         this.started = mirror;
         this.ports = ports;
+        this.lookups = new Retry("look up the source of mirror " + mirror.name());
         this.producers = new MirroredProducers(ports);
         this.source = new SourceCluster(mirror, ports);
     }
@@ -115,12 +118,19 @@ final class MirrorWorker implements Fetcher.Worker {
         boolean changed = !lags.keySet().equals(Set.copyOf(led));
         lags.keySet().retainAll(Set.copyOf(led));
         led.forEach(id -> lags.computeIfAbsent(id, _ -> new PartitionLag()));
-        if (outdated.getAndSet(false) || changed || System.currentTimeMillis() - layoutMs > LAYOUT_MS) {
+        if (changed) {
+            lookups.retryNow();
+        }
+        if (lookups.isDue() && (outdated.getAndSet(false) || changed || System.currentTimeMillis() - layoutMs > LAYOUT_MS)) {
             try {
                 assign(image, led);
                 layoutMs = System.currentTimeMillis();
                 producers.review(lags.keySet());
+                lookups.succeeded();
             } catch (IOException e) {
+                if (closing.getCount() > 0) {
+                    lookups.failed(e);
+                }
                 failAll(led, e);
             }
         }

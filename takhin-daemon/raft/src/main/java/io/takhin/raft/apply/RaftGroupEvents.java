@@ -1,5 +1,6 @@
 package io.takhin.raft.apply;
 
+import io.takhin.common.Attempts;
 import io.takhin.raft.RaftMember;
 import java.util.List;
 import java.util.UUID;
@@ -15,6 +16,11 @@ public interface RaftGroupEvents {
 
     /** A snapshot is on disk, so the log can be purged up to it. */
     void snapshotted(UUID group);
+
+    /** Returns a new tracker for a background task of a Raft group, such as "write a snapshot". */
+    default Attempts attempts(UUID group, String task) {
+        return Attempts.UNTRACKED;
+    }
 
     /** An unrecoverable failure: the process must stop. */
     void failed(UUID group, String what, Throwable cause);

@@ -1,5 +1,6 @@
 package io.takhin.raft.apply;
 
+import io.takhin.common.Attempts;
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
@@ -90,6 +91,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
     private final Snapshotter snapshotter;
     private final Executor copies;
     private final RaftGroupEvents events;
+    private final Attempts copyAttempts;
     private final AppliedState state;
     private final LocalSubmitter submitter;
     private final AppliedIndex appliedIndex = new AppliedIndex();
@@ -108,6 +110,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
         this.snapshotter = parts.snapshotter;
         this.copies = parts.copies;
         this.events = parts.events;
+        this.copyAttempts = events.attempts(id, "copy the leader's snapshot");
         this.state = new AppliedState(parts.machine, snapshotter, parts.limits, parts.nanoTime);
         this.submitter =
                 new LocalSubmitter(RatisForms.group(id), () -> getServer().join());
@@ -230,6 +233,11 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
         machine.recover(history());
     }
 
+    /** Tracks the attempts of a background task of this Raft group. */
+    public Attempts attempts(String task) {
+        return events.attempts(id, task);
+    }
+
     private AppliedHistory history() {
         return new AppliedHistory(state, snapshotter, log.join(), events.peers(id));
     }
@@ -329,6 +337,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
             var copied =
                     state.install(source, snapshot -> log.join().requireConsistent(snapshot, snapshotter.termStarts()));
             pendingInstallIndex = firstInLog.index();
+            copyAttempts.succeeded();
             return Optional.of(copied);
         } catch (UnsupportedLevelException e) {
             events.unsupported("the leader's snapshot of Raft group " + snapshotter.group()
@@ -336,12 +345,7 @@ public final class RaftGroupStateMachine extends BaseStateMachine implements Pro
             throw e;
         } catch (IOException e) {
             // The leader repeats its notification until the copy succeeds.
-            LOG.atWarn()
-                    .addKeyValue("group", id)
-                    .addKeyValue("leader", leader.id())
-                    .addKeyValue("reason", e)
-                    .log("The leader's snapshot can't be copied; the copy resumes with the leader's"
-                            + " next notification");
+            copyAttempts.failed(e);
             throw new CompletionException("the leader's snapshot can't be copied", e);
         }
     }

@@ -1,5 +1,6 @@
 package io.takhin.raft.group;
 
+import io.takhin.common.Attempts;
 import io.takhin.raft.apply.RaftGroupStateMachine;
 import java.io.IOException;
 import java.util.Optional;
@@ -29,11 +30,15 @@ final class RatisMaintenance implements ReplicaMaintenance {
     private final RaftGroupId id;
     private final RaftGroupStateMachine states;
     private final AtomicLong calls = new AtomicLong();
+    private final Attempts installs;
+    private final Attempts recoveries;
 
     RatisMaintenance(RatisNode node, RaftGroupId id, RaftGroupStateMachine states) {
         this.node = node;
         this.id = id;
         this.states = states;
+        this.installs = states.attempts("install the copied snapshot");
+        this.recoveries = states.attempts("recover the offline replicas");
     }
 
     @Override
@@ -50,14 +55,12 @@ final class RatisMaintenance implements ReplicaMaintenance {
     @Override
     public void installCopiedSnapshot() {
         var first = states.pendingInstall();
-        if (first.isPresent()) {
+        if (first.isPresent() && installs.isDue()) {
             try {
                 notifyInstall(first.getAsLong());
+                installs.succeeded();
             } catch (IOException e) {
-                LOG.atWarn()
-                        .addKeyValue("group", states.name())
-                        .setCause(e)
-                        .log("A copied snapshot could not be installed; this will be retried");
+                installs.failed(e);
             }
         }
     }
@@ -88,12 +91,12 @@ final class RatisMaintenance implements ReplicaMaintenance {
     @Override
     public void recover() {
         try {
-            states.recover();
+            if (recoveries.isDue()) {
+                states.recover();
+                recoveries.succeeded();
+            }
         } catch (IOException e) {
-            LOG.atWarn()
-                    .addKeyValue("group", states.name())
-                    .setCause(e)
-                    .log("Offline replicas could not be recovered; this will be retried");
+            recoveries.failed(e);
         }
     }
 

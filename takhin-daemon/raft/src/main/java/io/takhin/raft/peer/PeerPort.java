@@ -1,5 +1,6 @@
 package io.takhin.raft.peer;
 
+import io.takhin.common.Attempts;
 import io.takhin.common.net.AcceptLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,6 +25,7 @@ public final class PeerPort implements AutoCloseable {
     private static final long LAST_ANSWERS_MS = TimeUnit.SECONDS.toMillis(1);
 
     private final InetSocketAddress listen;
+    private final Attempts accepts;
     private final ClosedConnectionLog log = new ClosedConnectionLog();
     private @Nullable AcceptLoop accepting;
     private volatile @Nullable Service service;
@@ -48,7 +50,13 @@ public final class PeerPort implements AutoCloseable {
 
     /** The port of a node at an address; {@link #serve} binds it. */
     public PeerPort(InetSocketAddress listen) {
+        this(listen, Attempts.UNTRACKED);
+    }
+
+    /** A port that reports each attempt to accept a connection to {@code accepts}. */
+    public PeerPort(InetSocketAddress listen, Attempts accepts) {
         this.listen = listen;
+        this.accepts = accepts;
     }
 
     /**
@@ -68,7 +76,7 @@ public final class PeerPort implements AutoCloseable {
                     "takhin-peer-accept",
                     bind(),
                     this::take,
-                    e -> LOG.atWarn().setCause(e).log("Could not accept the connection of a peer; retrying"));
+                    accepts);
             accepting = loop;
             loop.start();
         }

@@ -1,5 +1,6 @@
 package io.takhin.raft.snapshot;
 
+import io.takhin.common.Attempts;
 import io.takhin.raft.EntryChecksum;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
@@ -41,6 +42,7 @@ public final class Snapshotter {
     private final Executor background;
     private final Runnable written;
     private final LongSupplier nanoTime;
+    private final Attempts writes;
     private final AtomicBoolean underWay = new AtomicBoolean();
     private volatile Optional<Snapshot> newest = Optional.empty();
     private volatile long newestMs;
@@ -61,12 +63,13 @@ public final class Snapshotter {
 
     /** {@code written} runs after each snapshot, on the background thread. */
     public Snapshotter(String group, SnapshotStore store, Executor background, Runnable written) {
-        this(group, store, background, written, System::nanoTime);
+        this(group, store, background, written, System::nanoTime, Attempts.UNTRACKED);
     }
 
-    /** Uses another clock than {@link System#nanoTime}. */
+    /** Uses another clock than {@link System#nanoTime}, and reports each background write to {@code writes}. */
     public Snapshotter(
-            String group, SnapshotStore store, Executor background, Runnable written, LongSupplier nanoTime) {
+            String group, SnapshotStore store, Executor background, Runnable written, LongSupplier nanoTime, Attempts writes) {
+        this.writes = writes;
         this.group = group;
         this.store = store;
         this.background = background;
@@ -135,6 +138,11 @@ public final class Snapshotter {
     /** When the newest snapshot was written, in ms since the epoch; 0 without one. Thread-safe. */
     public long newestMs() {
         return newestMs;
+    }
+
+    /** Whether the backoff after a failed write has ended. {@link #write} itself ignores the backoff. */
+    public boolean isDue() {
+        return writes.isDue();
     }
 
     /** Why the last attempt to write a snapshot failed, empty if it did not. */
@@ -225,6 +233,7 @@ public final class Snapshotter {
                     } else {
                         writeNow(at, captured);
                     }
+                    writes.succeeded();
                 } catch (OutdatedCaptureException e) {
                     problem = String.valueOf(e.getMessage());
                     LOG.atInfo()
@@ -233,7 +242,7 @@ public final class Snapshotter {
                             .log("A snapshot is postponed");
                 } catch (IOException | RuntimeException e) {
                     problem = String.valueOf(e.getMessage());
-                    LOG.atError().addKeyValue("group", group).setCause(e).log("A snapshot can't be written");
+                    writes.failed(e);
                 } finally {
                     underWay.set(false);
                 }

@@ -2,6 +2,7 @@ package io.takhin.raft.apply;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.Attempts;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.snapshot.SnapshotDirectory;
@@ -16,6 +17,9 @@ class RaftGroupStateMachineTest {
 
     private static <T> T neverCalled(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
+            if (method.getReturnType() == Attempts.class) {
+                return Attempts.UNTRACKED;
+            }
             throw new AssertionError(method);
         }));
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.Attempts;
 import io.takhin.junit.process.FreePorts;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.RaftMember;
@@ -215,6 +216,9 @@ class RaftLogRepairTest {
                 type.getClassLoader(), new Class<?>[] {type}, (_, method, arguments) -> {
                     if (method.getName().equals("failed")) {
                         failures.add((String) arguments[1]);
+                    }
+                    if (method.getReturnType() == Attempts.class) {
+                        return Attempts.UNTRACKED;
                     }
                     return method.getReturnType() == boolean.class ? false : null;
                 }));

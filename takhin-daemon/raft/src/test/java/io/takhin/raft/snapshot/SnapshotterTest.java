@@ -2,6 +2,7 @@ package io.takhin.raft.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.takhin.common.Attempts;
 import io.takhin.raft.LogPosition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class SnapshotterTest {
             long matchIndex, int seconds, long releasable, String why, @TempDir Path directory) throws IOException {
         // Given
         var store = new SnapshotDirectory(directory.resolve("data-0"), 0);
-        var snapshotter = new Snapshotter("data-0", store, Runnable::run, () -> {}, () -> nowNanos);
+        var snapshotter = new Snapshotter("data-0", store, Runnable::run, () -> {}, () -> nowNanos, Attempts.UNTRACKED);
         for (int index : new int[] {10, 100}) {
             store.write(new Snapshot(new LogPosition(1, index), new byte[1]));
             snapshotter.open();

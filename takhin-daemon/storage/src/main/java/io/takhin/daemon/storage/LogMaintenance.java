@@ -2,6 +2,7 @@ package io.takhin.daemon.storage;
 
 import io.takhin.daemon.core.replica.ProducerExpiry;
 import io.takhin.daemon.memory.MemoryShare;
+import io.takhin.daemon.retry.Retry;
 import io.takhin.daemon.storage.compact.Compactor;
 import io.takhin.daemon.storage.log.Log;
 import java.io.IOException;
@@ -13,13 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The background tasks of a store. Each runs on one thread at a time. */
 final class LogMaintenance {
-
-    private static final Logger LOG = LoggerFactory.getLogger(LogMaintenance.class);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
@@ -36,38 +33,34 @@ final class LogMaintenance {
     private final Collection<LogSlot> logs;
     private final Compactor compactor;
     private final Scrubber scrubber;
+    private final Retry checkpoints;
     private Iterator<LogSlot> uninspected = Collections.emptyIterator();
 
     LogMaintenance(StoreParts store, Collection<LogSlot> logs, Compactor compactor) {
         this.store = store;
         this.logs = logs;
         this.compactor = compactor;
+        this.checkpoints = new Retry("store the manifest of a log", store.time()::nanoseconds);
         this.scrubber = new Scrubber(logs, store.time());
     }
 
     /** Schedules all tasks. A compaction can occupy one of the threads for long. */
     void start(ScheduledExecutorService threads) {
         var options = store.options();
-        every(threads, options.checkpointInterval(), this::checkpoint);
-        every(threads, options.cleanerInterval(), this::compact);
-        every(threads, CHECK_INTERVAL, this::expireProducers);
-        every(threads, CHECK_INTERVAL, this::inspectSome);
-        every(threads, Duration.ofMinutes(1), this::restIdle);
-        every(threads, Duration.ofSeconds(1), this::freeSpace);
+        every(threads, options.checkpointInterval(), "commit logs", this::checkpoint);
+        every(threads, options.cleanerInterval(), "compact logs", this::compact);
+        every(threads, CHECK_INTERVAL, "expire idle producers", this::expireProducers);
+        every(threads, CHECK_INTERVAL, "inspect logs", this::inspectSome);
+        every(threads, Duration.ofMinutes(1), "close idle logs", this::restIdle);
+        every(threads, Duration.ofSeconds(1), "delete the files of logs", this::freeSpace);
         if (options.scrubBytesPerSecond() > 0) {
-            every(threads, Duration.ofSeconds(1), () -> scrub(options.scrubBytesPerSecond()));
+            every(threads, Duration.ofSeconds(1), "verify logs", () -> scrub(options.scrubBytesPerSecond()));
         }
     }
 
-    private static void every(ScheduledExecutorService threads, Duration interval, Runnable task) {
-        Runnable guarded = () -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                LOG.atError().setCause(e).log("A background task of the logs failed");
-            }
-        };
-        var _ = threads.scheduleWithFixedDelay(guarded, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+    private void every(ScheduledExecutorService threads, Duration interval, String what, Runnable task) {
+        var retry = new Retry(what, store.time()::nanoseconds);
+        var _ = threads.scheduleWithFixedDelay(() -> retry.runIfDue(task::run), interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -86,9 +79,7 @@ final class LogMaintenance {
                 .values()
                 .stream()
                 .findAny()
-                .ifPresent(failure -> LOG.atWarn()
-                        .setCause(failure)
-                        .log("Could not store the manifest of a log; this will be retried"));
+                .ifPresentOrElse(checkpoints::failed, checkpoints::succeeded);
     }
 
     /** Deletes the files of trimmed segments and deleted topics. The next flush reports a failure. */

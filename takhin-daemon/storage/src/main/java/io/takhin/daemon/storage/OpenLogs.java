@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage;
 
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.retry.Retry;
 import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.SharedSyncs;
 import java.io.IOException;
@@ -15,16 +16,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.LockUtils;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the open logs, and closes each after it was idle for {@link #IDLE}, or earlier if too many are open. In that
  * case the least recently used logs close, and a thread that opens another log waits until they have. Thread-safe.
  */
 final class OpenLogs {
-
-    private static final Logger LOG = LoggerFactory.getLogger(OpenLogs.class);
 
     static final Duration IDLE = Duration.ofMinutes(2);
 
@@ -39,6 +36,7 @@ final class OpenLogs {
     private final SyncedOffsets offsets;
     private final IntSupplier openMax;
     private final Time time;
+    private final Retry rests;
 
     /** Held while logs are chosen and closed. Must not be acquired while holding the monitor of an {@code Owner}. */
     private final ReentrantLock closing = new ReentrantLock();
@@ -59,6 +57,7 @@ final class OpenLogs {
         this.offsets = offsets;
         this.openMax = openMax;
         this.time = time;
+        this.rests = new Retry("close idle logs", time::nanoseconds);
     }
 
     void add(Log log, Owner owner) {
@@ -141,7 +140,7 @@ final class OpenLogs {
     private void rest(List<Use> uses, long usedUntilNanos) {
         commit(uses.stream().map(Use::log).toList()).values().stream()
                 .findAny()
-                .ifPresent(failure -> LOG.atWarn().setCause(failure).log("Could not close idle logs"));
+                .ifPresentOrElse(rests::failed, rests::succeeded);
         uses.forEach(use -> use.owner.rest(usedUntilNanos));
     }
 }

@@ -2,6 +2,7 @@ package io.takhin.daemon.admin.http;
 
 import io.takhin.common.http.TlsTransport;
 import io.takhin.common.net.AcceptLoop;
+import io.takhin.daemon.retry.Retry;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -156,10 +157,7 @@ public final class HttpServer implements AutoCloseable {
                 "takhin-" + thread,
                 from,
                 channel -> take(channel, isLocal),
-                e -> LOG.atWarn()
-                        .addKeyValue("listener", name)
-                        .setCause(e)
-                        .log("Could not accept a connection; retrying"));
+                new Retry("accept a connection of the listener " + name));
         loops.add(loop);
         loop.start();
     }

@@ -7,6 +7,7 @@ import io.takhin.daemon.core.security.SecurityChange.RequireNodeTls;
 import io.takhin.daemon.core.security.SecurityState;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.Metadata;
+import io.takhin.daemon.retry.Retry;
 import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import java.io.IOException;
@@ -32,6 +33,7 @@ public final class CertificateRenewal implements AutoCloseable {
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("takhin-certificates").factory());
     private volatile @Nullable Metadata backend;
+    private final Retry retry = new Retry("renew the node's certificate");
     private boolean invalid;
 
     /** {@code key} is the key of a new cluster, null for an existing cluster. */
@@ -67,17 +69,13 @@ public final class CertificateRenewal implements AutoCloseable {
      */
     public void addHostNames(MetadataImage image) {
         var ca = image.security().ca();
-        try {
-            if (ca != null) {
-                certificates.renew(ca, ClusterCa.nameOf(ca, nodeId));
-            }
-        } catch (IOException | RuntimeException e) {
-            LOG.atError().setCause(e).log("can't renew the node's certificate, trying again");
+        if (ca != null) {
+            retry.run(() -> certificates.renew(ca, ClusterCa.nameOf(ca, nodeId)));
         }
     }
 
     void run() {
-        renew();
+        retry.run(this::renew);
         // TLS uses the machine's clock. Without this warning, the node would only report that it has no leader.
         var validity = certificates.validityExcluding(Instant.now());
         if (validity.isPresent() && !invalid) {
@@ -88,8 +86,7 @@ public final class CertificateRenewal implements AutoCloseable {
         invalid = validity.isPresent();
     }
 
-    private void renew() {
-        try {
+    private void renew() throws IOException {
             certificates.reload();
             var opened = backend;
             var security =
@@ -109,9 +106,6 @@ public final class CertificateRenewal implements AutoCloseable {
                     propose(opened, new InstallCa(key.ca()));
                 }
             }
-        } catch (IOException | RuntimeException e) {
-            LOG.atError().setCause(e).log("can't renew the node's certificate, trying again");
-        }
     }
 
     /** A failed proposal is repeated by the next run. */

@@ -1,5 +1,6 @@
 package io.takhin.daemon.app.certificate;
 
+import io.takhin.daemon.retry.Retry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,8 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Reloads files within seconds of a change. Failed reloads are repeated, because a certificate and its key may be
@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class FileWatch implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FileWatch.class);
     private static final long INTERVAL_S = 5;
 
     /** Size, modification time and identity of a file; the target of a symbolic link may change. */
@@ -29,13 +28,13 @@ public final class FileWatch implements AutoCloseable {
         private final List<Path> files;
         private final Runnable reader;
         private List<Stamp> used;
-        private List<Stamp> refused = List.of();
-        private volatile Optional<String> problem = Optional.empty();
+        private final Retry retry;
 
         private Watched(List<Path> files, Runnable reader) {
             this.files = files;
             this.reader = reader;
             this.used = stamps(files);
+            this.retry = new Retry("reload " + files + " after a change");
         }
     }
 
@@ -67,31 +66,22 @@ public final class FileWatch implements AutoCloseable {
     void check() {
         for (var watched : all) {
             var now = stamps(watched.files);
-            if (now.equals(watched.used)) {
-                watched.problem = Optional.empty();
-                continue;
-            }
             try {
-                watched.reader.run();
-                watched.used = now;
-                watched.problem = Optional.empty();
-            } catch (RuntimeException e) {
-                watched.problem =
-                        Optional.of("changed files can't be used, and a restart would fail: " + e.getMessage());
-                if (!now.equals(watched.refused)) {
-                    watched.refused = now;
-                    LOG.atWarn()
-                            .addKeyValue("files", watched.files)
-                            .addKeyValue("reason", e.getMessage())
-                            .log("Could not reload changed files; the previous contents stay in use");
+                if (!now.equals(watched.used)) {
+                    watched.reader.run();
+                    watched.used = now;
                 }
+                watched.retry.succeeded();
+            } catch (RuntimeException e) {
+                watched.retry.failed(e, Level.WARN);
             }
         }
     }
 
     /** Why changed files are not in use; empty if all are. Thread-safe. */
     public Optional<String> problem() {
-        return all.stream().flatMap(watched -> watched.problem.stream()).findFirst();
+        return all.stream().flatMap(watched -> watched.retry.failure().stream()).findFirst()
+.map(failure -> "changed files can't be used, and a restart would fail: " + failure.reason());
     }
 
     private static List<Stamp> stamps(List<Path> files) {

@@ -180,7 +180,7 @@ class OidcProviderTest {
     void reportsOldKeysOnlyAfterLoadsHaveFailedForSomeTime() throws Exception {
         for (var tolerance : List.of(Duration.ZERO, Duration.ofHours(1))) {
             // Given
-            var timing = new KeyRefresh.Timing(Duration.ofHours(1), Duration.ofHours(1), Duration.ZERO, tolerance);
+            var timing = new KeyRefresh.Timing(Duration.ofHours(1), Duration.ZERO, tolerance);
             try (var refresh = new KeyRefresh(KeySet.parse(fake.keySet()), () -> KeySet.parse("<html>"), timing)) {
                 refresh.start();
 

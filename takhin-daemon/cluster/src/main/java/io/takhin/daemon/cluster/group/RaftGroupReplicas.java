@@ -108,7 +108,8 @@ public final class RaftGroupReplicas {
                 environment.store(ids).snapshots(id),
                 threads.work(),
                 () -> events.snapshotted(id),
-                time::nanoTime);
+                time::nanoTime,
+                events.attempts(id, "write a snapshot"));
         var limits = new AppliedState.Limits(
                 options.tuning().snapshotInterval().toNanos(), options.tuning().snapshotBytes());
         var states = new RaftGroupStateMachine(

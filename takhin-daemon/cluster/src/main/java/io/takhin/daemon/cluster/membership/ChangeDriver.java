@@ -8,6 +8,7 @@ import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.MembershipChange;
 import io.takhin.daemon.core.metadata.MetadataCommand;
+import io.takhin.daemon.retry.Retries;
 import io.takhin.raft.RaftMember;
 import java.io.IOException;
 import java.time.Clock;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Carries out the {@link MembershipChange} that is stored in the metadata: it changes the members of the cluster, which
@@ -70,7 +72,7 @@ public final class ChangeDriver {
     /** When the step began, or the nodes that it adds were last seen running. */
     private long seenNanos;
 
-    private String lastLoggedReason = "";
+    private final Retries<String> retries;
 
     /** Creates a driver for the changes that are stored in the metadata group. */
     public ChangeDriver(
@@ -86,6 +88,7 @@ public final class ChangeDriver {
         this.successors = successors;
         this.metadata = metadata;
         this.clock = clock;
+        this.retries = new Retries<>(_ -> "change the members of the cluster", group.time()::nanoTime);
     }
 
     /** Advances the change as far as possible. Blocks for a few seconds at most; one thread at a time calls it. */
@@ -112,8 +115,10 @@ public final class ChangeDriver {
             goalKey = key;
             sinceNanos = group.time().nanoTime();
             seenNanos = sinceNanos;
+            retries.retainIf(key::equals);
         }
-        if (group.leaderMember().filter(leader -> reach(leader, change)).isEmpty()) {
+        boolean isDue = reached || retries.isDue(key) || monitor.anyJustReturned();
+        if (group.leaderMember().filter(leader -> isDue && reach(leader, change)).isEmpty()) {
             abandonIfLost(change);
             return false;
         }
@@ -151,20 +156,9 @@ public final class ChangeDriver {
             group.changeMembers(leader, members, next);
             return next.equals(goal);
         } catch (IOException e) {
-            logDelay(change, String.valueOf(e.getMessage()));
+            retries.failed(goalKey, e, Level.INFO);
             cancelStaging(leader, change);
             return false;
-        }
-    }
-
-    private void logDelay(MembershipChange change, String reason) {
-        // Logged once for each reason, because it is retried often.
-        if (!reason.equals(lastLoggedReason)) {
-            lastLoggedReason = reason;
-            LOG.atInfo()
-                    .addKeyValue("change", change.what())
-                    .addKeyValue("reason", reason)
-                    .log("The cluster does not have its new membership yet");
         }
     }
 

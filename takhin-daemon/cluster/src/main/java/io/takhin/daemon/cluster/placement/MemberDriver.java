@@ -10,13 +10,13 @@ import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.core.placement.MemberSteps;
+import io.takhin.daemon.retry.Retries;
 import java.io.IOException;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Changes the members of the data groups that this node leads to those of their placement, one node at a time: missing
@@ -31,7 +31,7 @@ public final class MemberDriver {
     private final MemberMonitor monitor;
     private final Successors successors;
     private final SoleReplicas soleReplicas;
-    private final Map<Integer, Membership> delayed = new HashMap<>();
+    private final Retries<DataGroupPlacement> retries;
 
     /** Drives the groups of a node. */
     public MemberDriver(RaftGroups groups, MemberMonitor monitor, Successors successors, SoleReplicas soleReplicas) {
@@ -39,12 +39,17 @@ public final class MemberDriver {
         this.monitor = monitor;
         this.successors = successors;
         this.soleReplicas = soleReplicas;
+        this.retries = new Retries<>(
+                goal -> "move " + RaftGroupIds.dataName(goal.group()) + " to nodes " + goal.nodes(),
+                groups.time()::nanoTime);
     }
 
     /** Takes the next step for each group. Blocks for a few seconds per group at most. */
     public void run() {
-        delayed.keySet().removeIf(number -> groups.data(number).isEmpty());
-        for (var placement : groups.image().control().placed()) {
+        var placed = groups.image().control().placed();
+        retries.retainIf(placed::contains);
+        retries.retryNow(_ -> monitor.anyJustReturned());
+        for (var placement : placed) {
             groups.data(placement.group()).filter(DataGroupMember::leads).ifPresent(group -> drive(group, placement));
         }
     }
@@ -53,7 +58,7 @@ public final class MemberDriver {
         var current = group.membership();
         var goal = next(group, current, placement);
         var self = group.leaderMember();
-        if (goal.equals(current) || self.isEmpty()) {
+        if (goal.equals(current) || self.isEmpty() || !retries.isDue(placement)) {
             return;
         }
         try {
@@ -69,7 +74,7 @@ public final class MemberDriver {
             }
             if (goal.votes(group.nodeId())) {
                 group.changeMembers(self.get(), current, goal);
-                delayed.remove(placement.group());
+                retries.succeeded(placement);
                 LOG.atInfo()
                         .addKeyValue("group", group.name())
                         .addKeyValue("voters", ids(goal))
@@ -78,13 +83,7 @@ public final class MemberDriver {
                 group.tryTransfer(self.get(), successor(group, placement), LeaderBalancer.TRANSFER_TIMEOUT);
             }
         } catch (IOException e) {
-            if (!goal.equals(delayed.put(placement.group(), goal))) {
-                LOG.atInfo()
-                        .addKeyValue("group", group.name())
-                        .addKeyValue("voters", ids(goal))
-                        .addKeyValue("reason", e.getMessage())
-                        .log("A data group does not have its new members yet");
-            }
+            retries.failed(placement, e, Level.INFO);
         }
     }
 

@@ -20,6 +20,7 @@ import io.takhin.daemon.core.placement.PlacementNode.State;
 import io.takhin.daemon.core.placement.PlacementPlanner;
 import io.takhin.daemon.core.placement.ReplicaOutlook;
 import io.takhin.daemon.core.placement.ReplicaSet;
+import io.takhin.daemon.retry.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Runs the {@link PlacementPlanner} on the metadata leader. It gives the planner this node's view of the nodes and data
@@ -44,6 +46,7 @@ public final class PlacementDriver {
     private final Duration replaceAfter;
     private final long steadyMs;
     private final Supplier<NodeStatus> own;
+    private final Retries<ClusterPlacement> retries;
 
     /**
      * Places the groups of a node's cluster.
@@ -70,6 +73,7 @@ public final class PlacementDriver {
         this.replaceAfter = replaceAfter;
         this.steadyMs = steady.toMillis();
         this.own = own;
+        this.retries = new Retries<>(_ -> "hand over partitions to another data group", groups.time()::nanoTime);
     }
 
     /** Takes all steps that are possible now, while this node leads the metadata group. Blocks meanwhile. */
@@ -119,19 +123,22 @@ public final class PlacementDriver {
 
     private void runHandoverStep() {
         var now = groups.metadata().machine().newest();
-        var step = now.image().control().placement().handoverStep();
-        if (step == null) {
+        var placement = now.image().control().placement();
+        var step = placement.handoverStep();
+        // Any other placement, such as that of a recovery, is tried at once.
+        retries.retainIf(placement::equals);
+        if (step == null || !(retries.isDue(placement) || monitor.anyJustReturned())) {
             return;
         }
-        var event = LOG.atInfo()
-                .addKeyValue("from", RaftGroupIds.dataName(step.from()))
-                .addKeyValue("to", RaftGroupIds.dataName(step.to()))
-                .addKeyValue("partitions", step.partitions().size());
         try {
             metadata.propose(handovers.run(step, now.image(), now.index()));
-            event.log("Partitions changed their data group");
+            LOG.atInfo()
+                    .addKeyValue("from", RaftGroupIds.dataName(step.from()))
+                    .addKeyValue("to", RaftGroupIds.dataName(step.to()))
+                    .addKeyValue("partitions", step.partitions().size())
+                    .log("Partitions changed their data group");
         } catch (IOException e) {
-            event.addKeyValue("reason", e.getMessage()).log("Partitions could not change their data group yet");
+            retries.failed(placement, e, Level.INFO);
         }
     }
 

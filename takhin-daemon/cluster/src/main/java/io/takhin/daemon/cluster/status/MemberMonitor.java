@@ -32,6 +32,9 @@ public final class MemberMonitor {
     /** How long a status request may be in flight before it counts as unanswered. */
     private static final Duration IN_FLIGHT_MAX = Duration.ofMillis(400);
 
+    /** How long a member counts as just returned. It may need some seconds until it can help. */
+    private static final Duration JUST_RETURNED = Duration.ofSeconds(10);
+
     private final RaftReplica group;
     private final Peers peers;
     private final long aliveNanos;
@@ -304,6 +307,12 @@ public final class MemberMonitor {
             return (now - startNanos) / 1_000_000;
         }
         return last == null || !answers(nodeId) ? 0 : (now - last.sinceNanos) / 1_000_000;
+    }
+
+    /** Whether a member has just become reachable, so that failed background tasks should not back off. */
+    public boolean anyJustReturned() {
+        return lastAnswers.values().stream()
+                .anyMatch(last -> time.nanoTime() - last.sinceNanos < JUST_RETURNED.toNanos());
     }
 
     /** Whether a node has been unreachable between two of its answers. */

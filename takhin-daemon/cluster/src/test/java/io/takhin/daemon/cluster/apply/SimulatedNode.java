@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.apply;
 
+import io.takhin.common.Attempts;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.metadata.HeapMetadataStore;
@@ -119,7 +120,7 @@ final class SimulatedNode {
 
     private SimulatedReplica replica(String name, ClusterMachine machine, SimulatedDisk.Mount mounted)
             throws IOException {
-        var snapshotter = new Snapshotter(name, mounted.snapshots(name), tasks::add, this::purge, cluster::nanoTime);
+        var snapshotter = new Snapshotter(name, mounted.snapshots(name), tasks::add, this::purge, cluster::nanoTime, Attempts.UNTRACKED);
         snapshotter.open();
         return new SimulatedReplica(this, name, cluster.raft(name), machine, snapshotter);
     }

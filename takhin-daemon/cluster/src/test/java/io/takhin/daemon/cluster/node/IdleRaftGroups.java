@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.node;
 
+import io.takhin.common.Attempts;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.metadata.HeapMetadataStore;
 import io.takhin.daemon.port.RecordedFaults;
@@ -18,7 +19,7 @@ import java.util.Map;
 public final class IdleRaftGroups {
 
     private static final RaftGroupEvents IGNORED = (RaftGroupEvents) Proxy.newProxyInstance(
-            RaftGroupEvents.class.getClassLoader(), new Class<?>[] {RaftGroupEvents.class}, (_, _, _) -> null);
+            RaftGroupEvents.class.getClassLoader(), new Class<?>[] {RaftGroupEvents.class}, (_, method, _) -> method.getReturnType() == Attempts.class ? Attempts.UNTRACKED : null);
 
     private IdleRaftGroups() {}
 

@@ -1,6 +1,7 @@
 package io.takhin.daemon.kafka.net;
 
 import io.takhin.common.net.AcceptLoop;
+import io.takhin.daemon.retry.Retry;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -35,7 +36,7 @@ final class Acceptor implements AutoCloseable {
                 thread,
                 server,
                 this::dispatch,
-                e -> LOG.atWarn().setCause(e).log("Could not accept a connection; retrying"));
+                new Retry("accept a Kafka connection"));
         this.limits = limits;
         this.processors = List.copyOf(processors);
         this.quotas = quotas;

@@ -1,5 +1,7 @@
 package io.takhin.daemon.security.oidc;
 
+import io.takhin.daemon.retry.Retry;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Keeps the provider's keys current. Thread-safe; one thread of its own loads the keys.
@@ -27,13 +30,10 @@ final class KeyRefresh implements AutoCloseable {
      * When the keys are loaded.
      *
      * @param interval the time after a successful load
-     * @param retry the time after a failed load
      * @param pause the minimum time after any load
      * @param tolerance how long loads may fail before that is a problem of the node, if it knows keys
      */
-    record Timing(Duration interval, Duration retry, Duration pause, Duration tolerance) {}
-
-    private record Failure(String reason, long sinceNs) {}
+    record Timing(Duration interval,  Duration pause, Duration tolerance) {}
 
     private final Supplier<KeySet> source;
     private final Timing timing;
@@ -44,7 +44,7 @@ final class KeyRefresh implements AutoCloseable {
     private final Semaphore requests = new Semaphore(0);
 
     private volatile KeySet keys;
-    private volatile @Nullable Failure failure;
+    private final Retry retry = new Retry("load the keys of the identity provider");
 
     /** The result of the next load, if a token waits for it. Guarded by {@code this}. */
     private @Nullable CompletableFuture<Boolean> next;
@@ -98,7 +98,7 @@ final class KeyRefresh implements AutoCloseable {
                 if (closed.await(timing.pause.toNanos(), TimeUnit.NANOSECONDS)) {
                     return;
                 }
-                var rest = (loaded ? timing.interval : timing.retry).minus(timing.pause);
+                var rest = loaded ? timing.interval.minus(timing.pause) : retry.remaining();
                 var _ = requests.tryAcquire(rest.toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
@@ -107,28 +107,23 @@ final class KeyRefresh implements AutoCloseable {
     }
 
     private boolean load() {
-        var before = failure;
         try {
             var loaded = source.get();
-            boolean isNews = before != null || !loaded.json().equals(keys.json());
+            boolean isNews = !loaded.json().equals(keys.json());
             keys = loaded;
             if (loaded.isEmpty()) {
                 // The provider has withdrawn all keys. The empty set takes effect, so the load counts as successful.
-                failure = new Failure("its key set has no public key for signatures", System.nanoTime());
+                retry.failed(new IOException("its key set has no public key for signatures"));
                 return true;
             }
-            failure = null;
+            retry.succeeded();
             if (isNews) {
                 LOG.atInfo().addKeyValue("keys", loaded.ids()).log("Loaded the keys of the identity provider");
             }
             return true;
         } catch (RuntimeException e) {
-            var reason = String.valueOf(e.getMessage());
-            failure = new Failure(reason, before == null ? System.nanoTime() : before.sinceNs);
-            if (before == null && closed.getCount() > 0) {
-                LOG.atWarn()
-                        .addKeyValue("reason", reason)
-                        .log("Could not load the keys of the identity provider; known keys stay in use");
+            if (closed.getCount() > 0) {
+                retry.failed(e, Level.WARN);
             }
             return false;
         }
@@ -136,18 +131,17 @@ final class KeyRefresh implements AutoCloseable {
 
     /** Why tokens can't be verified, or soon may not be; empty while all is well, and during the first load. */
     Optional<String> problem() {
-        var failed = failure;
+        var failed = retry.failure().orElse(null);
         if (failed == null) {
             return Optional.empty();
         }
         if (keys.isEmpty()) {
-            return Optional.of("this node has no keys of the identity provider, so it accepts none of its tokens: "
-                    + failed.reason);
+            return Optional.of("this node has no keys of the identity provider, so it accepts none of its tokens: " + failed.reason());
         }
-        return System.nanoTime() - failed.sinceNs < timing.tolerance.toNanos()
+        return failed.duration().compareTo(timing.tolerance) < 0
                 ? Optional.empty()
                 : Optional.of("this node can't load the keys of the identity provider, and accepts only tokens of"
-                        + " known keys: " + failed.reason);
+                        + " known keys: " + failed.reason());
     }
 
     @Override

@@ -40,10 +40,10 @@ public final class OidcProvider implements IdentityProvider, AutoCloseable {
     private static final int PAUSE_S = 2;
 
     private static final KeyRefresh.Timing OF_PROVIDER = new KeyRefresh.Timing(
-            Duration.ofMinutes(5), Duration.ofSeconds(10), Duration.ofSeconds(PAUSE_S), Duration.ofMinutes(1));
+            Duration.ofMinutes(5), Duration.ofSeconds(PAUSE_S), Duration.ofMinutes(1));
 
     private static final KeyRefresh.Timing OF_FILE = new KeyRefresh.Timing(
-            Duration.ofSeconds(5), Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofSeconds(10));
+            Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofSeconds(10));
 
     @Limit(
             of = "Tokens of the identity provider that wait to be verified, or for its keys",

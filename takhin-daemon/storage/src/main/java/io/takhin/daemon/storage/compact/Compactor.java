@@ -3,6 +3,7 @@ package io.takhin.daemon.storage.compact;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.DamagedLogException;
+import io.takhin.daemon.retry.Retries;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.LogView;
@@ -26,6 +27,7 @@ import org.apache.kafka.storage.internals.log.OffsetMap;
 import org.apache.kafka.storage.internals.log.SkimpyOffsetMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Compacts the open logs with a matching cleanup.policy, one at a time, the dirtiest first. The table of keys exists
@@ -42,6 +44,8 @@ public final class Compactor {
     private final Time time;
     private final Map<Log, Problem> problems = new ConcurrentHashMap<>();
 
+    private final Retries<Log> retries;
+
     /** The number of active pauses of each paused log. */
     private final Map<PartitionId, Integer> pauses = new ConcurrentHashMap<>();
 
@@ -53,15 +57,15 @@ public final class Compactor {
      *
      * @param nextOffset where the log's next round begins; the manifest keeps an earlier offset, so that a restart with
      *     a higher limit compacts the oversized batch
-     * @param retryNanos the earliest time of that round, on the monotonic clock
      */
-    private record Problem(String text, long nextOffset, long retryNanos) {}
+    private record Problem(String text, long nextOffset) {}
 
     private record Candidate(Log log, CleaningPlan plan) {}
 
     public Compactor(StorageOptions options, Time time) {
         this.options = options;
         this.time = time;
+        this.retries = new Retries<>(log -> "compact " + name(log), time::nanoseconds);
     }
 
     /** Aborts the running compaction at its next batch, and prevents new ones. */
@@ -100,6 +104,7 @@ public final class Compactor {
      */
     public void run(Supplier<List<Log>> logs, Function<Log, Optional<Exception>> flush) {
         problems.keySet().removeIf(Log::isClosed);
+        retries.retainIf(problems::containsKey);
         OffsetMap keys = null;
         for (boolean progress = true; progress && !stopping; ) {
             progress = false;
@@ -126,7 +131,7 @@ public final class Compactor {
                 || pauses.containsKey(log.id())
                 || !allowed.test(log.id())
                 || log.files().damage().isPresent()
-                || (problem != null && time.nanoseconds() - problem.retryNanos < 0)) {
+                || !retries.isDue(log)) {
             return Optional.empty();
         }
         long cleaned = view.manifest().cleanedOffset();
@@ -172,26 +177,19 @@ public final class Compactor {
     }
 
     private void failed(Log log, Exception e) {
-        problems.put(
-                log,
-                new Problem(
-                        name(log) + " could not be compacted: " + e.getMessage(),
-                        0,
-                        time.nanoseconds() + RETRY_DELAY.toNanos()));
-        LOG.atError()
-                .addKeyValue("directory", log.files().directory())
-                .setCause(e)
-                .log("Could not compact a log; this will be retried");
+        problems.put(log, new Problem(name(log) + " could not be compacted: " + e.getMessage(), 0));
+        retries.failed(log, e, Level.ERROR, RETRY_DELAY);
     }
 
     private void completed(Log log, CleaningRound.Done done) {
+        retries.succeeded(log);
         if (done.firstOversized() == Long.MAX_VALUE) {
             problems.remove(log);
             return;
         }
         var text = name(log) + " is not compacted completely: the batch at offset " + done.firstOversized()
                 + " decompresses to more than limits.decompressedBatchBytes, " + options.decompressedBytesMax();
-        if (problems.put(log, new Problem(text, done.endOffset(), time.nanoseconds())) == null) {
+        if (problems.put(log, new Problem(text, done.endOffset())) == null) {
             LOG.atWarn().addKeyValue("directory", log.files().directory()).log(text);
         }
     }
