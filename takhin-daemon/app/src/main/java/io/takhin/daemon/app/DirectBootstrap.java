@@ -5,6 +5,7 @@ import io.takhin.common.config.Limit;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DamagedFileException;
+import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.StandaloneFiles;
 import io.takhin.daemon.app.health.NodeFaults;
 import io.takhin.daemon.app.settings.LogOptions;
@@ -57,6 +58,7 @@ record DirectBootstrap(
     Backend open(Path data, LogStore.Progress progress) throws IOException {
         refuseNodeOfCluster(data);
         var meta = data.resolve("meta");
+        var disk = new LogsVolume(data).guard(FreeSpace.of(data), missing -> faults.fatal("partition logs", missing));
         var commands = FileCommandLog.open(StandaloneFiles.commands(data));
         // Every node logs its cluster id before it stores a record.
         if (commands.lastIndex() == 0 && Files.exists(StandaloneFiles.syncedOffsets(data))) {
@@ -76,7 +78,7 @@ record DirectBootstrap(
                 rules,
                 store,
                 commands,
-                FreeSpace.of(data),
+                disk,
                 faults,
                 Clock.systemUTC(),
                 ProcessLimits.partitions(memory),

@@ -4,6 +4,7 @@ import io.takhin.common.config.Configuration;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.certificate.CertificateEnrollment;
 import io.takhin.daemon.app.certificate.ClusterKey;
+import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.health.NodeFaults;
 import io.takhin.daemon.app.settings.LogOptions;
 import io.takhin.daemon.cluster.BackendStart;
@@ -29,6 +30,7 @@ import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.RetentionLimit;
+import io.takhin.daemon.retry.Retry;
 import io.takhin.daemon.security.NodeCertificates;
 import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
@@ -98,6 +100,7 @@ final class RaftBootstrap implements AutoCloseable {
         RemovedMark.refuse(data);
         var options = options(data);
         new FoundingPermit(data).clear();
+        var disk = new LogsVolume(data).guard(FreeSpace.of(data), missing -> faults.fatal("partition logs", missing));
         var store = ChronicleMetadataStore.open(data.resolve("meta"));
         var logs = new DiskLogStore(
                 LogOptions.of(configuration, data.resolve("logs"), memory),
@@ -105,7 +108,7 @@ final class RaftBootstrap implements AutoCloseable {
                 ChroniclePartitionTable.open(data.resolve("meta")),
                 Clock.systemUTC());
         var space = new FreeSpaceGuard(
-                FreeSpace.of(data), configuration.storage().freeSpaceReserve().bytes());
+                disk, configuration.storage().freeSpaceReserve().bytes());
         var capacity = ProcessLimits.partitions(memory);
         var ports = new RaftPorts(
                 store,
@@ -138,7 +141,7 @@ final class RaftBootstrap implements AutoCloseable {
     /** The port for peers, which stays bound from the moment the node first waits for its cluster until it exits. */
     private PeerPort port(RaftOptions options) {
         if (port == null) {
-            port = new PeerPort(options.listenAddress());
+            port = new PeerPort(options.listenAddress(), new Retry("accept the connection of a peer"));
         }
         return port;
     }

@@ -4,10 +4,13 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.StateFile;
+import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.NodeVolumes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * The partition logs on a file system of their own, which is mounted at {@code logs} or linked from there. Lost logs
@@ -50,11 +53,38 @@ public record LogsVolume(Path data, MountPoints mounts) {
         boolean above = recorded.startsWith(mount.getParent() == null ? "/" : mount + "/")
                 && !recorded.equals(mount.toString());
         if (!recorded.isEmpty() && (!separate || above)) {
-            throw missing(logs + " is no longer on the file system at " + recorded, copies());
+            throw unmounted(recorded);
         }
         if (separate && !recorded.equals(mount.toString())) {
             file.write(new Content(mount.toString()));
         }
+    }
+
+    /**
+     * Returns the node's free space, whose every reading first checks that the volume is still mounted. If it is not,
+     * no space is free, so that no copy starts, and {@code missing} is called once with the refusal of a start. Callers
+     * must have called {@link #require}.
+     */
+    public FreeSpace guard(FreeSpace space, Consumer<TakhinException> missing) throws IOException {
+        var logs = NodeVolumes.logs(data);
+        var mount = mounts.of(Files.isDirectory(logs) ? logs : data);
+        if (mount.equals(mounts.of(data))) {
+            return space;
+        }
+        var reported = new AtomicBoolean();
+        return () -> {
+            if (!Files.notExists(logs) && mounts.of(logs).equals(mount)) {
+                return space.usableBytes();
+            }
+            if (!reported.getAndSet(true)) {
+                missing.accept(unmounted(mount.toString()));
+            }
+            return 0;
+        };
+    }
+
+    private TakhinException unmounted(String mountPoint) {
+        return missing(NodeVolumes.logs(data) + " is no longer on the file system at " + mountPoint, copies());
     }
 
     StateFile<Content> file() {

@@ -10,11 +10,14 @@ import io.takhin.common.config.ConfigSources;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.DaemonStart;
+import io.takhin.daemon.file.FreeSpaceGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -47,6 +50,28 @@ class LogsVolumeTest {
         start("/mnt/logs");
         new LogsVolume(data).file().delete();
         start(beneath);
+    }
+
+    @Test
+    void aVolumeThatIsUnmountedWhileTheNodeRunsIsMissingAndHasNoRoomForCopies() throws IOException {
+        // Given
+        Files.createDirectories(data.resolve("logs"));
+        var mountOfLogs = new AtomicReference<>("/mnt/logs");
+        var volume = new LogsVolume(data, directory -> Path.of(directory.equals(data) ? "/var" : mountOfLogs.get()));
+        var reports = new ArrayList<String>();
+        var space = new FreeSpaceGuard(volume.guard(() -> 1000, missing -> reports.add(missing.getMessage())), 0);
+        assertTrue(space.hasRoomFor(100));
+
+        // When
+        mountOfLogs.set("/var");
+        space.check();
+
+        // Then
+        assertFalse(space.hasRoomFor(100));
+        assertEquals(
+                List.of("the volume of the partition logs is missing: " + data.resolve("logs")
+                        + " is no longer on the file system at /mnt/logs"),
+                reports);
     }
 
     @Test
