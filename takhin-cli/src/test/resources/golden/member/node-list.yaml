@@ -65,7 +65,7 @@ nodes:
   admin: db4:7070
   listeners: {}
   replicas: 3
-  storedBytes: 1500000000
+  storedBytes: -1
 - id: "5"
   role: joining
   alive: true

@@ -26,8 +26,8 @@ public record NodeListCommand(Clients clients) implements Command {
             .left("ALIVE", member -> member.alive() ? "yes" : "no")
             .right("LEADS", Node::leads)
             .right("LAG", member -> member.lag() < 0 ? "?" : String.valueOf(member.lag()))
-            .right("STORED", member -> Text.bytes(member.storedBytes()))
-            .right("COPYING", member -> member.copyingBytes() == null ? "-" : Text.bytes(member.copyingBytes()))
+            .right("STORED", member -> size(member.storedBytes()))
+            .right("COPYING", member -> member.copyingBytes() == null ? "-" : size(member.copyingBytes()))
             .left("DRAINED", member -> member.drained() ? "yes" : "no")
             .left("RAFT", Node::raft)
             .wideRight("REPLICAS", Node::replicas)
@@ -68,6 +68,10 @@ public record NodeListCommand(Clients clients) implements Command {
             blocks.add(new Block.Line(Progress.line(reply.change())));
         }
         return blocks;
+    }
+
+    private static String size(long bytes) {
+        return bytes < 0 ? "?" : Text.bytes(bytes);
     }
 
     private static String role(Node member) {

@@ -114,7 +114,7 @@ class MemberCommandsTest {
                 id.equals("1") ? "east" : null,
                 id.equals("1") ? Map.of("tls", "db1:9093") : Map.of(),
                 3,
-                1_500_000_000,
+                id.equals("4") ? -1 : 1_500_000_000,
                 id.equals("3") ? Long.valueOf(500_000_000) : null,
                 null);
     }

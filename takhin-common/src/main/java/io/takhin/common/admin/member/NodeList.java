@@ -85,10 +85,11 @@ public final class NodeList {
             @Doc("The number of data groups that it has a replica of.")
             int replicas,
 
-            @Doc("The size of the records that it has replicas of, in bytes.")
+            @Doc("The size of the records that it has replicas of, in bytes; -1 if unknown.")
             long storedBytes,
 
-            @Doc("The size of the records of the data groups that it is copying, in bytes; absent if there are none.")
+            @Doc("The size of the records of the data groups that it is copying, in bytes; -1 if unknown, absent"
+                    + " if there are none.")
             @Nullable
             Long copyingBytes,
 

@@ -150,7 +150,7 @@ public final class RaftBackend implements Backend {
                 () -> threads.work().execute(groups::endReplay));
         this.member = new MemberTasks(options, ports, ids, groups, registry, peers);
         groups.clockMayBeBehindIf(member.clocks()::mayBeBehind);
-        this.admin = new RaftAdmin(options, ids, groups, peers, member, ports.clock());
+        this.admin = new RaftAdmin(options, ids, groups, peers, member, catchUp, ports.clock());
         var placement = new TopicPlacement(groups, member.locations(), ports.version());
         this.changes = new MetadataChanges(groups);
         this.topics = new TopicChanges(options, ports, groups, changes, placement, member, environment.topicIds());

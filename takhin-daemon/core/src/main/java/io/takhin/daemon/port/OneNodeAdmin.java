@@ -74,7 +74,7 @@ public record OneNodeAdmin(
                         node.rack().isEmpty() ? null : node.rack(),
                         node.listeners(),
                         0,
-                        0,
+                        -1,
                         null,
                         null))
                 .toList();

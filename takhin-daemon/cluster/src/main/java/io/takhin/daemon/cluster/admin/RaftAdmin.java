@@ -22,6 +22,7 @@ import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
+import io.takhin.daemon.cluster.group.StartupCatchUp;
 import io.takhin.daemon.cluster.leadership.LeaderRequests;
 import io.takhin.daemon.cluster.membership.MemberViews;
 import io.takhin.daemon.cluster.membership.MembershipRequests;
@@ -66,7 +67,7 @@ public final class RaftAdmin implements ClusterAdmin {
 
     /** Administration of a node's cluster. */
     public RaftAdmin(
-            RaftOptions options, RaftGroupIds ids, RaftGroups groups, Peers peers, MemberTasks tasks, Clock clock) {
+            RaftOptions options, RaftGroupIds ids, RaftGroups groups, Peers peers, MemberTasks tasks, StartupCatchUp catchUp, Clock clock) {
         this.time = groups.time();
         this.monitor = tasks.monitor();
         var locations = tasks.locations();
@@ -97,7 +98,7 @@ public final class RaftAdmin implements ClusterAdmin {
                 groups,
                 tasks.votes);
         this.salvage = new PartitionSalvage(options.nodeId(), ids, metadata, locations, peers);
-        this.views = new MemberViews(groups, monitor, tasks.lag, locations, metadata, emptying, tasks::status);
+        this.views = new MemberViews(groups, monitor, tasks.lag, locations, metadata, emptying, tasks::status, catchUp::lagging);
         this.verification =
                 new Verification(locations, peers, id -> groups.image().nameOf(id));
         this.snapshots = new SnapshotRequests(groups, locations, peers);

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The members as known to this node, without requests to other nodes.
  *
  * @param self returns the status that the node reports to others
+ * @param lagging returns the Raft groups that the node has not caught up with since its start
  */
 public record MemberViews(
         RaftGroups groups,
@@ -30,7 +31,8 @@ public record MemberViews(
         DataGroupLocations locations,
         MetadataClient metadata,
         NodeEmptying emptying,
-        Supplier<NodeStatus> self) {
+        Supplier<NodeStatus> self,
+        Supplier<List<String>> lagging) {
 
     /** The members, and the membership change in progress. */
     public NodeList.Reply list() {
@@ -95,8 +97,8 @@ public record MemberViews(
                 reported.map(NodeStatus::rack).filter(rack -> !rack.isEmpty()).orElse(null),
                 reported.map(NodeStatus::listeners).orElse(Map.of()),
                 locations.hostedBy(id),
-                locations.storedBytes(id),
-                locations.copyingBytes(id).stream().boxed().findFirst().orElse(null),
+                locations.storedBytes(id, lagging.get()),
+                locations.copyingBytes(id, lagging.get()).stream().boxed().findFirst().orElse(null),
                 groups.metadata().standbys().contains(id) ? true : null);
     }
 

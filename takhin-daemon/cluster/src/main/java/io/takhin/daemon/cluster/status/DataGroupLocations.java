@@ -129,27 +129,38 @@ public final class DataGroupLocations {
         return (int) groups().stream().filter(group -> group.isLedBy(node)).count();
     }
 
-    /** The size of the records that a node has replicas of, in bytes. */
-    public long storedBytes(int node) {
-        return hosted(node).mapToLong(this::sizeBytes).sum();
+    /**
+     * The size of the records that a node has replicas of, in bytes; -1 if it is unknown.
+     *
+     * @param lagging the Raft groups that this node has not caught up with since its start
+     */
+    public long storedBytes(int node, List<String> lagging) {
+        return lagging.contains(RaftGroupIds.METADATA)
+                ? -1
+                : sizeBytes(hosted(node), lagging).orElse(0);
     }
 
-    /** The size of the records of the data groups that a node is being added to, in bytes; empty for none. */
-    public OptionalLong copyingBytes(int node) {
-        return groups.image().control().placed().stream()
+    /** Like {@link #storedBytes}, for the data groups that a node is being added to; empty for none. */
+    public OptionalLong copyingBytes(int node, List<String> lagging) {
+        var added = groups.image().control().placed().stream()
                 .filter(placement ->
-                        placement.adding(of(placement.group()).members()).contains(node))
-                .mapToLong(placement -> sizeBytes(placement.group()))
-                .reduce(Long::sum);
+                        placement.adding(of(placement.group()).members()).contains(node));
+        return sizeBytes(added.mapToInt(DataGroupPlacement::group), lagging);
     }
 
     private IntStream hosted(int node) {
         return used().filter(number -> of(number).members().contains(node));
     }
 
-    /** The size of the records of a data group in bytes, 0 if it is unknown. */
-    public long sizeBytes(int number) {
-        return load(number).total().sizeBytes();
+    /** A replica on this node shows the size of a data group only if it has all records; otherwise the leader does. */
+    private OptionalLong sizeBytes(IntStream numbers, List<String> lagging) {
+        return numbers.mapToLong(number -> groups.serving(number)
+                        .filter(own -> !lagging.contains(own.name()) && groups.replicas().noneOffline())
+                        .map(lag::load)
+                        .or(() -> reports.of(number).filter(this::isCurrent).map(report -> report.led().load()))
+                        .map(load -> load.total().sizeBytes())
+                        .orElse(-1L))
+                .reduce((one, other) -> one < 0 || other < 0 ? -1 : one + other);
     }
 
     /** The size and write load of a data group; zero if unknown. */
