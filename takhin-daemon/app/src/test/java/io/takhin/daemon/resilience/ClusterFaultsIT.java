@@ -82,7 +82,8 @@ class ClusterFaultsIT {
             var register = new MetadataRegister(cluster, "register");
             var records = new RecordCheck(producers, reader.values());
             try (reader;
-                    register) {
+                    register;
+                    var delayed = new DelayedEndTxn(cluster, NODES)) {
                 for (int i = 0; i < PRODUCERS - 1; i++) {
                     producers.add(producer("p" + i, cluster, 10_000));
                 }
@@ -111,6 +112,7 @@ class ClusterFaultsIT {
                     done.set(i, done.get(i) + " gaps=" + othersMs + "ms," + lastMs + "ms");
                 }
                 producers.forEach(NumberedProducer::close);
+                System.out.println("seed " + SEED + ", " + delayed.check());
                 cluster.await(
                         "the reader has it all",
                         () -> records.readAll() || !reader.problems().isEmpty());
@@ -158,7 +160,8 @@ class ClusterFaultsIT {
                 "TAKHIN_TRANSACTIONS_PARTITIONS",
                 "2");
         try (var cluster = ProcessCluster.startWithLinks(directory, 3, settings);
-                var clients = new MixedClients(cluster, REQUEST_TIMEOUT_MS, stalls)) {
+                var clients = new MixedClients(cluster, REQUEST_TIMEOUT_MS, stalls);
+                var delayed = new DelayedEndTxn(cluster, 3)) {
             // Given
             clients.awaitProgress("at the start");
             var betweenFaults = new ReentrantLock(true);
@@ -183,7 +186,7 @@ class ClusterFaultsIT {
             changes.close();
 
             // Then
-            System.out.println("seed " + SEED + ", " + changes + "; " + clients.check());
+            System.out.println("seed " + SEED + ", " + changes + "; " + clients.check() + "; " + delayed.check());
             try (var admin = cluster.client(1)) {
                 cluster.await(
                         () -> "a healthy cluster: " + health(admin),
