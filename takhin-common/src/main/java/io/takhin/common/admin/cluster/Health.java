@@ -124,7 +124,16 @@ public record Health(
 
         /** A copy whose message begins with the node that has the problem. */
         public Reason on(int nodeId) {
-            return with("node " + nodeId + ": " + message);
+            return with(prefix(nodeId) + message);
+        }
+
+        /** Whether this reason is a result of {@link #on} for this node. */
+        public boolean isOn(int nodeId) {
+            return message.startsWith(prefix(nodeId));
+        }
+
+        private static String prefix(int nodeId) {
+            return "node " + nodeId + ": ";
         }
     }
 }

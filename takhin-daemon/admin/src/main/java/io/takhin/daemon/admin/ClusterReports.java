@@ -240,6 +240,12 @@ public record ClusterReports(
         int stalled = (int) reasons.stream()
                 .filter(reason -> reason.is(Problem.STORAGE_STALLED))
                 .count();
+        // Neither does a node whose Raft log has diverged, which reports that once for each Raft group.
+        int diverged = (int) view.nodes().stream()
+                .filter(node -> view.canHost(node)
+                        && reasons.stream()
+                                .anyMatch(reason -> reason.is(Problem.RAFT_LOG_DIVERGED) && reason.isOn(node.id())))
+                .count();
         reasons.addAll(tally.racks.warnings());
         var warnings = HealthReasons.bounded(
                 reasons.stream().filter(Health.Reason::isWarning).toList());
@@ -247,7 +253,7 @@ public record ClusterReports(
         return new Health(
                 reasons.isEmpty(),
                 view.ready(),
-                Math.max(0, Math.min(alive - quorum, tally.tolerance) - stalled),
+                Math.max(0, Math.min(alive - quorum, tally.tolerance) - stalled - diverged),
                 voters,
                 alive,
                 HealthReasons.bounded(reasons),

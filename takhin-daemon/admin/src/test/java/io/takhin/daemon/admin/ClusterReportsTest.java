@@ -95,6 +95,21 @@ class ClusterReportsTest {
     }
 
     @Test
+    void aNodeWhoseRaftLogsHaveDivergedLowersTheToleranceByOne() {
+        // Given
+        backend.voters = 5;
+        assertEquals(2, reports.health().tolerance());
+
+        // When
+        backend.problems = List.of(
+                Problem.RAFT_LOG_DIVERGED.reason("the leader of metadata lacks entries").on(3),
+                Problem.RAFT_LOG_DIVERGED.reason("the leader of data-0 lacks entries").on(3));
+
+        // Then
+        assertEquals(1, reports.health().tolerance());
+    }
+
+    @Test
     void doesNotCountANodeAsAliveThatHasStoppedAnswering() {
         // Given
         assertEquals(1, reports.health().alive());

@@ -53,6 +53,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A backend in memory that can simulate failures. */
@@ -69,6 +70,9 @@ public final class FakeBackend implements Backend {
 
     /** Whether no majority confirms that the metadata is current. */
     volatile boolean unconfirmed;
+
+    /** The number of voters, unless the quorum is lost. */
+    volatile int voters = 1;
 
     /** The nodes that have stopped answering. */
     volatile Set<Integer> silent = Set.of();
@@ -314,7 +318,9 @@ public final class FakeBackend implements Backend {
                         self,
                         new ClusterView.Node(2, "", "", "127.0.0.1:7071", true, false),
                         new ClusterView.Node(3, "", "", "127.0.0.1:7072", true, false))
-                : List.of(self);
+                : IntStream.rangeClosed(1, voters)
+                        .mapToObj(id -> new ClusterView.Node(id, "", "", "127.0.0.1:" + (7069 + id), true, true))
+                        .toList();
     }
 
     /** The backend, which only a started node has. */
