@@ -123,6 +123,12 @@ public enum Problem {
             "The only replica of a partition is damaged, and consumers stop at the damage.",
             "Restore the topic from a backup, or discard the damaged records with takhin recover; a standalone node"
                     + " has to be converted first."),
+    REPLICAS_DIFFER(
+            Subject.PARTITION,
+            Effect.ERROR,
+            "The last takhin cluster verify against a node has found replicas that differ.",
+            "Replace the node that differs, and keep its files. Then run takhin cluster verify again, against the node that"
+                    + " reports this."),
     ENTRY_SKIPPED(
             Subject.PARTITION,
             Effect.DELAYS_RESTARTS,

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.cluster.Problem;
 import io.takhin.common.admin.cluster.SnapshotCreate;
 import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.model.PartitionId;
@@ -197,6 +199,32 @@ class VerificationIT {
             } while (!load.isDone());
             assertTrue(load.get());
         }
+    }
+
+    private List<String> differences(int node) {
+        return cluster.node(node).cluster().problems().stream()
+                .filter(problem -> problem.is(Problem.REPLICAS_DIFFER))
+                .map(Health.Reason::message)
+                .toList();
+    }
+
+    @Test
+    void aDifferenceIsAProblemOnAllNodesUntilAComparisonPasses() throws Exception {
+        // Given
+        create(Map.of(), 3);
+        lose(0);
+
+        // When
+        var _ = problems(cluster);
+
+        // Then
+        var expected = List.of(
+                "node 1: cluster verify has found that on node " + follower + ", partition orders-0 differs");
+        assertEquals(expected, differences(1));
+        RaftFixture.await("the problem", RaftCluster.AWAIT_TIMEOUT, () -> differences(2).equals(expected));
+        deleteTopic();
+        RaftFixture.await("equal replicas", RaftCluster.AWAIT_TIMEOUT, () -> problems(cluster).isEmpty());
+        assertEquals(List.of(), differences(1));
     }
 
     @Test

@@ -29,6 +29,7 @@ import io.takhin.daemon.cluster.status.MemberClocks;
 import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.cluster.topic.TopicChanges;
+import io.takhin.daemon.cluster.verify.Verification;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.ClusterControl;
@@ -80,6 +81,7 @@ public final class MemberTasks implements TopicChanges.Placement {
     final VoteDriver votes;
     final Successors successors;
     final JoinClient joinClient;
+    final Verification verification;
 
     private final NodeTime time;
     private final RaftOptions options;
@@ -141,6 +143,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.monitor =
                 new MemberMonitor(groups.metadata(), peers, options.tuning().silenceMax(), this::statusReceived);
         this.locations = new DataGroupLocations(groups, monitor, lag, ids, peers);
+        this.verification = new Verification(locations, peers, id -> groups.image().nameOf(id));
         this.successors = new Successors(groups, peers, options.tuning().takeoverMax());
         this.mover = new MemberDriver(groups, monitor, successors, new SoleReplicas(peers));
         this.placement = new PlacementDriver(
@@ -180,7 +183,7 @@ public final class MemberTasks implements TopicChanges.Placement {
     }
 
     private List<Health.Reason> polledProblems() {
-        return Stream.of(registry.failedLinks(), applyLag.problems(), clocks.problems(), splitBrain.problems())
+        return Stream.of(registry.failedLinks(), applyLag.problems(), clocks.problems(), splitBrain.problems(), verification.problems())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -100,7 +100,7 @@ public final class RaftAdmin implements ClusterAdmin {
         this.salvage = new PartitionSalvage(options.nodeId(), ids, metadata, locations, peers);
         this.views = new MemberViews(groups, monitor, tasks.lag, locations, metadata, emptying, tasks::status, catchUp::lagging);
         this.verification =
-                new Verification(locations, peers, id -> groups.image().nameOf(id));
+                tasks.verification;
         this.snapshots = new SnapshotRequests(groups, locations, peers);
         this.hashes = new ReplicaHashes(groups);
     }

@@ -40,6 +40,7 @@ final class PartitionComparison {
     private final Map<Integer, List<String>> problems = new HashMap<>();
     private final Map<Integer, Integer> hashes = new HashMap<>();
     private long bytes;
+    private boolean differs;
 
     /** The offsets by node, and the highest index that any of them had applied. */
     private record Offsets(long index, Map<Integer, Map<PartitionId, Extent>> nodes) {
@@ -108,6 +109,11 @@ final class PartitionComparison {
             }
             Objects.requireNonNull(undecided.get(extents.get(n).partitionId())).compareHashes(results);
         }
+    }
+
+    /** Whether intact replicas differ. */
+    boolean differs() {
+        return differs;
     }
 
     /** Whether a replica is damaged or differs. */
@@ -219,6 +225,7 @@ final class PartitionComparison {
                                         .count()
                         <= count) {
                     differing++;
+                    differs = true;
                     exclude(node, " differs");
                 }
             });

@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.verify;
 
+import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.cluster.Problem;
 import io.takhin.common.admin.member.ClusterVerify;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
@@ -29,10 +31,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Compares the replicas of every Raft group. Blocks the caller; records can be written meanwhile.
@@ -56,6 +60,9 @@ public final class Verification {
     private final Peers peers;
     private final Function<PartitionId, String> names;
 
+    /** The Raft groups whose replicas have differed, until a comparison finds them equal. Nothing repairs that. */
+    private final Map<UUID, Health.Reason> differences = new ConcurrentSkipListMap<>();
+
     /** Compares the replicas of all groups of the cluster. */
     public Verification(DataGroupLocations groups, Peers peers, Function<PartitionId, String> names) {
         this.names = names;
@@ -72,7 +79,25 @@ public final class Verification {
             done.add(next.get());
             verifySettled(next.get(), deadline).ifPresent(all::add);
         }
+        differences.keySet().retainAll(done);
         return new ClusterVerify.Reply(all.stream().allMatch(Verification::isSame), all);
+    }
+
+    /** The differences that comparisons on this node have found, for the health report. Thread-safe. */
+    public List<Health.Reason> problems() {
+        return List.copyOf(differences.values());
+    }
+
+    private void remember(UUID id, Attempt attempt) {
+        if (attempt.differs) {
+            var found = attempt.verified.replicas().stream()
+                    .filter(replica -> !replica.same())
+                    .map(replica -> "on node " + replica.node() + ", " + replica.problem())
+                    .collect(Collectors.joining("; "));
+            differences.put(id, Problem.REPLICAS_DIFFER.reason("cluster verify has found that " + found));
+        } else if (isSame(attempt.verified)) {
+            differences.remove(id);
+        }
     }
 
     private Optional<UUID> first(Set<UUID> done) {
@@ -99,6 +124,7 @@ public final class Verification {
                 if (isSame(verified)
                         || isLate(deadline)
                         || ((attempt.isFinal || tries >= TRIES) && !(moves && mayWait))) {
+                    remember(id, attempt);
                     return Optional.of(verified);
                 }
                 if (moves) {
@@ -143,7 +169,7 @@ public final class Verification {
      * The result of one attempt. An attempt that has found damage is final, because the replica would be repaired
      * during the next attempt and the damage not reported.
      */
-    private record Attempt(ClusterVerify.Verified verified, boolean isFinal) {}
+    private record Attempt(ClusterVerify.Verified verified, boolean isFinal, boolean differs) {}
 
     private Attempt verify(LocatedRaftGroup group, long deadline) {
         var leader = group.leader()
@@ -151,11 +177,13 @@ public final class Verification {
         long index = applied(group, leader, deadline).index();
         var members = new Members(group, deadline);
         if (group.name().equals(RaftGroupIds.METADATA)) {
-            return new Attempt(members.withSilent(MetadataComparison.run(group.name(), members, index)), false);
+            var compared = MetadataComparison.run(group.name(), members, index);
+            boolean differs = compared.replicas().stream().map(ClusterVerify.Replica::hash).distinct().count() > 1;
+            return new Attempt(members.withSilent(compared), false, differs);
         }
         var comparison = new PartitionComparison(members, names);
         var verified = members.withSilent(comparison.run(group.name(), index));
-        return new Attempt(verified, comparison.hasProblems());
+        return new Attempt(verified, comparison.hasProblems(), comparison.differs());
     }
 
     /** Sends the requests of one attempt. */
