@@ -643,11 +643,16 @@ class ReplicaRecoveryTest {
 
     /** A node with 21 records, of which some are overwritten on the disk after it has stopped, and its only peer. */
     private List<Node> damaged(TopicState topic) throws IOException {
+        return damaged(topic, "");
+    }
+
+    /** With enough padding in each record, the segment has intact blocks before the damaged one. */
+    private List<Node> damaged(TopicState topic, String padding) throws IOException {
         var node = node("a", topic);
         var peer = node("b", topic);
         for (var each : List.of(node, peer)) {
             for (int n = 0; n < 20; n++) {
-                each.append(BROKEN, Records.batchAt(5, "record " + n));
+                each.append(BROKEN, Records.batchAt(5, "record " + n + padding));
             }
             each.writeSnapshot();
             each.append(BROKEN, Records.batchAt(5, "newest"));
@@ -683,8 +688,9 @@ class ReplicaRecoveryTest {
     @Test
     void aRepairWithoutRoomForTheSegmentSaysSoAndWritesNothing() throws IOException {
         // Given room for the damaged batches, but not for their segment
-        var both = damaged(TOPIC);
+        var both = damaged(TOPIC, "x".repeat(4000));
         var node = both.getFirst();
+        assertTrue(node.replicas.log(BROKEN).findDamage().isPresent());
         node.peers = List.of(source(both.getLast(), _ -> true));
         var before = filesBeside(segment("a"));
         node.roomBytes = Files.size(segment("a")) - 1;
@@ -724,8 +730,9 @@ class ReplicaRecoveryTest {
     @Test
     void aRepairThatFailsHalfwayLeavesNoFiles() throws IOException {
         // Given
-        var both = damaged(TOPIC);
+        var both = damaged(TOPIC, "x".repeat(4000));
         var node = both.getFirst();
+        assertTrue(node.replicas.log(BROKEN).findDamage().isPresent());
         node.peers = List.of(source(both.getLast(), query -> !(query instanceof ReplicaQuery.Records)));
         var before = filesBeside(segment("a"));
 
