@@ -127,8 +127,8 @@ public enum Problem {
             Subject.PARTITION,
             Effect.ERROR,
             "The last takhin cluster verify against a node has found replicas that differ.",
-            "Replace the node that differs, and keep its files. Then run takhin cluster verify again, against the node that"
-                    + " reports this."),
+            "Replace the node that differs, and keep its files. Then run takhin cluster verify again, against the node"
+                    + " that reports this."),
     ENTRY_SKIPPED(
             Subject.PARTITION,
             Effect.DELAYS_RESTARTS,

@@ -40,7 +40,8 @@ final class MetricsSampler implements AutoCloseable {
         schedule(INTERVAL_NANOS);
         // On a thread of its own, because a coordinator on another node can be slow to answer.
         var retry = new Retry("measure the node");
-        var _ = executor.scheduleAtFixedRate(() -> retry.runIfDue(node::run), INTERVAL_NANOS, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+        var _ = executor.scheduleAtFixedRate(
+                () -> retry.runIfDue(node::run), INTERVAL_NANOS, INTERVAL_NANOS, TimeUnit.NANOSECONDS);
     }
 
     private void schedule(long delayNanos) {

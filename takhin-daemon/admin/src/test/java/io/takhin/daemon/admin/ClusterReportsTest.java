@@ -102,8 +102,12 @@ class ClusterReportsTest {
 
         // When
         backend.problems = List.of(
-                Problem.RAFT_LOG_DIVERGED.reason("the leader of metadata lacks entries").on(3),
-                Problem.RAFT_LOG_DIVERGED.reason("the leader of data-0 lacks entries").on(3));
+                Problem.RAFT_LOG_DIVERGED
+                        .reason("the leader of metadata lacks entries")
+                        .on(3),
+                Problem.RAFT_LOG_DIVERGED
+                        .reason("the leader of data-0 lacks entries")
+                        .on(3));
 
         // Then
         assertEquals(1, reports.health().tolerance());

@@ -148,7 +148,8 @@ final class ContinuousBackup implements AutoCloseable {
             }
             // Other nodes only poll the leader, which is cheap, and they must notice when they become the leader.
             long pauseNanos = cluster.leads() ? problems.storing.remaining().toNanos() : 0;
-            return Math.min(Math.max(pauseNanos, TICK.toNanos()), options.interval().toNanos());
+            return Math.min(
+                    Math.max(pauseNanos, TICK.toNanos()), options.interval().toNanos());
         }
     }
 

@@ -13,7 +13,8 @@ class BackupProblemsTest {
     private static final Duration DAY = Duration.ofDays(1);
 
     private Duration unanswered = Duration.ZERO;
-    private final BackupProblems problems = new BackupProblems("s3://b", Duration.ofMinutes(1), () -> unanswered, () -> 0);
+    private final BackupProblems problems =
+            new BackupProblems("s3://b", Duration.ofMinutes(1), () -> unanswered, () -> 0);
 
     @Test
     void reportsAStoreThatHangsAsSoonAsOneThatRefuses() {

@@ -5,7 +5,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Runs a task in the background, never twice at the same time, and not during the backoff after a failure. Thread-safe; no method blocks. */
+/**
+ * Runs a task in the background, never twice at the same time, and not during the backoff after a failure. Thread-safe;
+ * no method blocks.
+ */
 final class SerialTask {
 
     private final Retry retry;

@@ -218,12 +218,16 @@ class VerificationIT {
         var _ = problems(cluster);
 
         // Then
-        var expected = List.of(
-                "node 1: cluster verify has found that on node " + follower + ", partition orders-0 differs");
+        var expected =
+                List.of("node 1: cluster verify has found that on node " + follower + ", partition orders-0 differs");
         assertEquals(expected, differences(1));
-        RaftFixture.await("the problem", RaftCluster.AWAIT_TIMEOUT, () -> differences(2).equals(expected));
+        RaftFixture.await(
+                "the problem", RaftCluster.AWAIT_TIMEOUT, () -> differences(2).equals(expected));
         deleteTopic();
-        RaftFixture.await("equal replicas", RaftCluster.AWAIT_TIMEOUT, () -> problems(cluster).isEmpty());
+        RaftFixture.await(
+                "equal replicas",
+                RaftCluster.AWAIT_TIMEOUT,
+                () -> problems(cluster).isEmpty());
         assertEquals(List.of(), differences(1));
     }
 

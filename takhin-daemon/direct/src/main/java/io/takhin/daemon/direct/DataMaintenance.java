@@ -51,7 +51,8 @@ final class DataMaintenance {
 
     private void every(Duration interval, String name, Runnable task) {
         var retry = new Retry(name);
-        var _ = thread.scheduleWithFixedDelay(() -> retry.runIfDue(task::run), interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = thread.scheduleWithFixedDelay(
+                () -> retry.runIfDue(task::run), interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void followMetadata() {

@@ -121,7 +121,8 @@ final class MirrorWorker implements Fetcher.Worker {
         if (changed) {
             lookups.retryNow();
         }
-        if (lookups.isDue() && (outdated.getAndSet(false) || changed || System.currentTimeMillis() - layoutMs > LAYOUT_MS)) {
+        if (lookups.isDue()
+                && (outdated.getAndSet(false) || changed || System.currentTimeMillis() - layoutMs > LAYOUT_MS)) {
             try {
                 assign(image, led);
                 layoutMs = System.currentTimeMillis();

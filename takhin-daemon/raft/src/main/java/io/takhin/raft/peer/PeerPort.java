@@ -72,11 +72,7 @@ public final class PeerPort implements AutoCloseable {
             former.close();
         }
         if (accepting == null && !closed) {
-            var loop = new AcceptLoop(
-                    "takhin-peer-accept",
-                    bind(),
-                    this::take,
-                    accepts);
+            var loop = new AcceptLoop("takhin-peer-accept", bind(), this::take, accepts);
             accepting = loop;
             loop.start();
         }

@@ -68,7 +68,12 @@ public final class Snapshotter {
 
     /** Uses another clock than {@link System#nanoTime}, and reports each background write to {@code writes}. */
     public Snapshotter(
-            String group, SnapshotStore store, Executor background, Runnable written, LongSupplier nanoTime, Attempts writes) {
+            String group,
+            SnapshotStore store,
+            Executor background,
+            Runnable written,
+            LongSupplier nanoTime,
+            Attempts writes) {
         this.writes = writes;
         this.group = group;
         this.store = store;

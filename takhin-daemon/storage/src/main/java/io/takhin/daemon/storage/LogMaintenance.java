@@ -60,7 +60,8 @@ final class LogMaintenance {
 
     private void every(ScheduledExecutorService threads, Duration interval, String what, Runnable task) {
         var retry = new Retry(what, store.time()::nanoseconds);
-        var _ = threads.scheduleWithFixedDelay(() -> retry.runIfDue(task::run), interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = threads.scheduleWithFixedDelay(
+                () -> retry.runIfDue(task::run), interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /**

@@ -87,25 +87,24 @@ public final class CertificateRenewal implements AutoCloseable {
     }
 
     private void renew() throws IOException {
-            certificates.reload();
-            var opened = backend;
-            var security =
-                    opened == null ? SecurityState.NONE : opened.metadata().security();
-            var ca = security.ca();
-            if (opened != null && ca != null) {
-                certificates.renew(ca, ClusterCa.nameOf(ca, nodeId));
-                if (security.nodeTls()) {
-                    certificates.require();
-                } else if (key != null) {
-                    propose(opened, new RequireNodeTls());
-                }
+        certificates.reload();
+        var opened = backend;
+        var security = opened == null ? SecurityState.NONE : opened.metadata().security();
+        var ca = security.ca();
+        if (opened != null && ca != null) {
+            certificates.renew(ca, ClusterCa.nameOf(ca, nodeId));
+            if (security.nodeTls()) {
+                certificates.require();
             } else if (key != null) {
-                // The certificate can expire before all initial voters are running.
-                certificates.renew(key.ca(), ClusterCa.nameOf(key.ca(), nodeId));
-                if (opened != null) {
-                    propose(opened, new InstallCa(key.ca()));
-                }
+                propose(opened, new RequireNodeTls());
             }
+        } else if (key != null) {
+            // The certificate can expire before all initial voters are running.
+            certificates.renew(key.ca(), ClusterCa.nameOf(key.ca(), nodeId));
+            if (opened != null) {
+                propose(opened, new InstallCa(key.ca()));
+            }
+        }
     }
 
     /** A failed proposal is repeated by the next run. */

@@ -80,8 +80,10 @@ public final class FileWatch implements AutoCloseable {
 
     /** Why changed files are not in use; empty if all are. Thread-safe. */
     public Optional<String> problem() {
-        return all.stream().flatMap(watched -> watched.retry.failure().stream()).findFirst()
-.map(failure -> "changed files can't be used, and a restart would fail: " + failure.reason());
+        return all.stream()
+                .flatMap(watched -> watched.retry.failure().stream())
+                .findFirst()
+                .map(failure -> "changed files can't be used, and a restart would fail: " + failure.reason());
     }
 
     private static List<Stamp> stamps(List<Path> files) {

@@ -143,7 +143,8 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.monitor =
                 new MemberMonitor(groups.metadata(), peers, options.tuning().silenceMax(), this::statusReceived);
         this.locations = new DataGroupLocations(groups, monitor, lag, ids, peers);
-        this.verification = new Verification(locations, peers, id -> groups.image().nameOf(id));
+        this.verification =
+                new Verification(locations, peers, id -> groups.image().nameOf(id));
         this.successors = new Successors(groups, peers, options.tuning().takeoverMax());
         this.mover = new MemberDriver(groups, monitor, successors, new SoleReplicas(peers));
         this.placement = new PlacementDriver(
@@ -183,7 +184,12 @@ public final class MemberTasks implements TopicChanges.Placement {
     }
 
     private List<Health.Reason> polledProblems() {
-        return Stream.of(registry.failedLinks(), applyLag.problems(), clocks.problems(), splitBrain.problems(), verification.problems())
+        return Stream.of(
+                        registry.failedLinks(),
+                        applyLag.problems(),
+                        clocks.problems(),
+                        splitBrain.problems(),
+                        verification.problems())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -67,7 +67,13 @@ public final class RaftAdmin implements ClusterAdmin {
 
     /** Administration of a node's cluster. */
     public RaftAdmin(
-            RaftOptions options, RaftGroupIds ids, RaftGroups groups, Peers peers, MemberTasks tasks, StartupCatchUp catchUp, Clock clock) {
+            RaftOptions options,
+            RaftGroupIds ids,
+            RaftGroups groups,
+            Peers peers,
+            MemberTasks tasks,
+            StartupCatchUp catchUp,
+            Clock clock) {
         this.time = groups.time();
         this.monitor = tasks.monitor();
         var locations = tasks.locations();
@@ -98,9 +104,9 @@ public final class RaftAdmin implements ClusterAdmin {
                 groups,
                 tasks.votes);
         this.salvage = new PartitionSalvage(options.nodeId(), ids, metadata, locations, peers);
-        this.views = new MemberViews(groups, monitor, tasks.lag, locations, metadata, emptying, tasks::status, catchUp::lagging);
-        this.verification =
-                tasks.verification;
+        this.views = new MemberViews(
+                groups, monitor, tasks.lag, locations, metadata, emptying, tasks::status, catchUp::lagging);
+        this.verification = tasks.verification;
         this.snapshots = new SnapshotRequests(groups, locations, peers);
         this.hashes = new ReplicaHashes(groups);
     }

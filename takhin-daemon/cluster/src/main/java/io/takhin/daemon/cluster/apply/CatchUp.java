@@ -104,7 +104,8 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
         for (long offset = firstOffset(snapshotState); offset < snapshotState.endOffset(); ) {
             var chunk = records(offset).bytes();
             if (!chunk.hasRemaining()) {
-                throw new CopySourceException("the peer has no records of partition " + partition + " at offset " + offset);
+                throw new CopySourceException(
+                        "the peer has no records of partition " + partition + " at offset " + offset);
             }
             offset = BatchFormat.endOffsetAt(
                     chunk, BatchHeader.readAll(chunk).getLast().position());
@@ -155,8 +156,8 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
             throw new CopySourceException("the replica of partition " + partition + " to copy from is offline itself");
         }
         if (sourceStart == MOVED) {
-            throw new CopySourceException("the replica of partition " + partition + " to copy from has moved to another node or"
-                    + " data group");
+            throw new CopySourceException("the replica of partition " + partition
+                    + " to copy from has moved to another node or" + " data group");
         }
         // DROPPED means that the topic has been deleted. Its records are not needed, and only the end offset matters
         // until the entry that drops the topic is applied here as well.

@@ -118,8 +118,9 @@ final class ReplicaRepairs {
     void run(Set<PartitionId> offline, RaftGroupMachine.History history) {
         repairs.keySet().retainAll(offline);
         // Small partitions come first, so that they don't wait for the copy of a large one.
-        var bySize =
-                offline.stream().filter(id -> !replicas.isEnding(id) && replicas.offline().isDue(id)).collect(Collectors.partitioningBy(this::isSmall));
+        var bySize = offline.stream()
+                .filter(id -> !replicas.isEnding(id) && replicas.offline().isDue(id))
+                .collect(Collectors.partitioningBy(this::isSmall));
         List.of(bySize.get(true), bySize.get(false)).forEach(batch -> recover(batch, history));
         if (offline.isEmpty()) {
             verify();

@@ -118,7 +118,9 @@ public final class ChangeDriver {
             retries.retainIf(key::equals);
         }
         boolean isDue = reached || retries.isDue(key) || monitor.anyJustReturned();
-        if (group.leaderMember().filter(leader -> isDue && reach(leader, change)).isEmpty()) {
+        if (group.leaderMember()
+                .filter(leader -> isDue && reach(leader, change))
+                .isEmpty()) {
             abandonIfLost(change);
             return false;
         }

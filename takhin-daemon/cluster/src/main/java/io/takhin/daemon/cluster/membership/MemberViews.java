@@ -98,7 +98,10 @@ public record MemberViews(
                 reported.map(NodeStatus::listeners).orElse(Map.of()),
                 locations.hostedBy(id),
                 locations.storedBytes(id, lagging.get()),
-                locations.copyingBytes(id, lagging.get()).stream().boxed().findFirst().orElse(null),
+                locations.copyingBytes(id, lagging.get()).stream()
+                        .boxed()
+                        .findFirst()
+                        .orElse(null),
                 groups.metadata().standbys().contains(id) ? true : null);
     }
 

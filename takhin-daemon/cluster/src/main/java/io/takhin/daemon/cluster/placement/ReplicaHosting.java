@@ -108,7 +108,7 @@ public final class ReplicaHosting {
                                     : open(placement).name(),
                             placement.version());
                 }
-                });
+            });
         }
         placed = Map.copyOf(done);
         leftovers.run();

@@ -155,9 +155,12 @@ public final class DataGroupLocations {
     /** A replica on this node shows the size of a data group only if it has all records; otherwise the leader does. */
     private OptionalLong sizeBytes(IntStream numbers, List<String> lagging) {
         return numbers.mapToLong(number -> groups.serving(number)
-                        .filter(own -> !lagging.contains(own.name()) && groups.replicas().noneOffline())
+                        .filter(own -> !lagging.contains(own.name())
+                                && groups.replicas().noneOffline())
                         .map(lag::load)
-                        .or(() -> reports.of(number).filter(this::isCurrent).map(report -> report.led().load()))
+                        .or(() -> reports.of(number)
+                                .filter(this::isCurrent)
+                                .map(report -> report.led().load()))
                         .map(load -> load.total().sizeBytes())
                         .orElse(-1L))
                 .reduce((one, other) -> one < 0 || other < 0 ? -1 : one + other);

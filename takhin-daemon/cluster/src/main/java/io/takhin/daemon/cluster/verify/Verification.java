@@ -178,7 +178,11 @@ public final class Verification {
         var members = new Members(group, deadline);
         if (group.name().equals(RaftGroupIds.METADATA)) {
             var compared = MetadataComparison.run(group.name(), members, index);
-            boolean differs = compared.replicas().stream().map(ClusterVerify.Replica::hash).distinct().count() > 1;
+            boolean differs = compared.replicas().stream()
+                            .map(ClusterVerify.Replica::hash)
+                            .distinct()
+                            .count()
+                    > 1;
             return new Attempt(members.withSilent(compared), false, differs);
         }
         var comparison = new PartitionComparison(members, names);

@@ -120,7 +120,8 @@ final class SimulatedNode {
 
     private SimulatedReplica replica(String name, ClusterMachine machine, SimulatedDisk.Mount mounted)
             throws IOException {
-        var snapshotter = new Snapshotter(name, mounted.snapshots(name), tasks::add, this::purge, cluster::nanoTime, Attempts.UNTRACKED);
+        var snapshotter = new Snapshotter(
+                name, mounted.snapshots(name), tasks::add, this::purge, cluster::nanoTime, Attempts.UNTRACKED);
         snapshotter.open();
         return new SimulatedReplica(this, name, cluster.raft(name), machine, snapshotter);
     }

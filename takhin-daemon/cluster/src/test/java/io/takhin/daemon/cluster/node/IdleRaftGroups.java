@@ -19,7 +19,9 @@ import java.util.Map;
 public final class IdleRaftGroups {
 
     private static final RaftGroupEvents IGNORED = (RaftGroupEvents) Proxy.newProxyInstance(
-            RaftGroupEvents.class.getClassLoader(), new Class<?>[] {RaftGroupEvents.class}, (_, method, _) -> method.getReturnType() == Attempts.class ? Attempts.UNTRACKED : null);
+            RaftGroupEvents.class.getClassLoader(),
+            new Class<?>[] {RaftGroupEvents.class},
+            (_, method, _) -> method.getReturnType() == Attempts.class ? Attempts.UNTRACKED : null);
 
     private IdleRaftGroups() {}
 

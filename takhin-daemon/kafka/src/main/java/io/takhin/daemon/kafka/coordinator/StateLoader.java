@@ -111,7 +111,9 @@ public final class StateLoader<U> implements CoordinatorLoader<U> {
         if (reported && failure != null) {
             var cause = Errors.maybeUnwrapException(failure);
             var delayMin = cause instanceof StateTooLargeException ? TOO_LARGE_RETRY : LeadershipWatcher.RELOAD_DELAY;
-            boolean isExpected = cause instanceof ApiException || cause instanceof UncheckedIOException || cause instanceof StateTooLargeException;
+            boolean isExpected = cause instanceof ApiException
+                    || cause instanceof UncheckedIOException
+                    || cause instanceof StateTooLargeException;
             loads.retries().failed(name.partition(), cause, isExpected ? Level.WARN : Level.ERROR, delayMin);
             result.completeExceptionally(new LoadFailedException(name, failure));
         } else if (reported) {

@@ -32,11 +32,7 @@ final class Acceptor implements AutoCloseable {
             ConnectionLimits limits,
             List<Processor> processors,
             ClientQuotas quotas) {
-        this.loop = new AcceptLoop(
-                thread,
-                server,
-                this::dispatch,
-                new Retry("accept a Kafka connection"));
+        this.loop = new AcceptLoop(thread, server, this::dispatch, new Retry("accept a Kafka connection"));
         this.limits = limits;
         this.processors = List.copyOf(processors);
         this.quotas = quotas;

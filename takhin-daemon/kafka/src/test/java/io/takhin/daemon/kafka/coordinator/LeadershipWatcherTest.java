@@ -65,7 +65,7 @@ class LeadershipWatcherTest {
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
         var topic = new CoordinatorTopic(backend, new KafkaTopicConfigRules(Map.of()), "state", 2, Map.of());
-        watcher = new LeadershipWatcher(backend, topic, new Recorded(), loads,  "takhin-test-watcher");
+        watcher = new LeadershipWatcher(backend, topic, new Recorded(), loads, "takhin-test-watcher");
         watcher.start();
     }
 

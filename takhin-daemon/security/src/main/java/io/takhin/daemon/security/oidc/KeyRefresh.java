@@ -33,7 +33,7 @@ final class KeyRefresh implements AutoCloseable {
      * @param pause the minimum time after any load
      * @param tolerance how long loads may fail before that is a problem of the node, if it knows keys
      */
-    record Timing(Duration interval,  Duration pause, Duration tolerance) {}
+    record Timing(Duration interval, Duration pause, Duration tolerance) {}
 
     private final Supplier<KeySet> source;
     private final Timing timing;
@@ -136,7 +136,8 @@ final class KeyRefresh implements AutoCloseable {
             return Optional.empty();
         }
         if (keys.isEmpty()) {
-            return Optional.of("this node has no keys of the identity provider, so it accepts none of its tokens: " + failed.reason());
+            return Optional.of("this node has no keys of the identity provider, so it accepts none of its tokens: "
+                    + failed.reason());
         }
         return failed.duration().compareTo(timing.tolerance) < 0
                 ? Optional.empty()

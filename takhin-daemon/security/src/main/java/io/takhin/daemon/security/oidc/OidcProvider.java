@@ -39,11 +39,11 @@ public final class OidcProvider implements IdentityProvider, AutoCloseable {
             value = "logins with an unknown key wait for the next one")
     private static final int PAUSE_S = 2;
 
-    private static final KeyRefresh.Timing OF_PROVIDER = new KeyRefresh.Timing(
-            Duration.ofMinutes(5), Duration.ofSeconds(PAUSE_S), Duration.ofMinutes(1));
+    private static final KeyRefresh.Timing OF_PROVIDER =
+            new KeyRefresh.Timing(Duration.ofMinutes(5), Duration.ofSeconds(PAUSE_S), Duration.ofMinutes(1));
 
-    private static final KeyRefresh.Timing OF_FILE = new KeyRefresh.Timing(
-            Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofSeconds(10));
+    private static final KeyRefresh.Timing OF_FILE =
+            new KeyRefresh.Timing(Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofSeconds(10));
 
     @Limit(
             of = "Tokens of the identity provider that wait to be verified, or for its keys",

@@ -30,7 +30,8 @@ final class PeerBatches implements BatchSource {
             expirations = copied.expirations();
             if (BatchHeader.endOfWhole(chunk) < chunk.limit()
                     || !BatchHeader.readAll(chunk).stream().allMatch(header -> header.isValid(chunk))) {
-                throw new CopySourceException("another replica has sent an invalid batch from offset " + offset + " on");
+                throw new CopySourceException(
+                        "another replica has sent an invalid batch from offset " + offset + " on");
             }
             ended = !skipTo(offset);
         }
