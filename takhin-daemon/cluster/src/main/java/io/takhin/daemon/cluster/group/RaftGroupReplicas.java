@@ -68,6 +68,7 @@ public final class RaftGroupReplicas {
                         .orElse(options.tuning().copiedBytesPerSecond()),
                 ports.space()::hasRoomFor);
         replicas.offline().onChange(signals::leadershipChanged);
+        replicas.offline().useClock(environment.time()::nanoTime);
         this.metadataLog = RaftFiles.log(NodeVolumes.raft(options.directory()), ids.metadata());
         this.metadata = group(
                 ids.metadata(),
@@ -107,7 +108,8 @@ public final class RaftGroupReplicas {
                 environment.store(ids).snapshots(id),
                 threads.work(),
                 () -> events.snapshotted(id),
-                time::nanoTime);
+                time::nanoTime,
+                events.attempts(id, "write a snapshot"));
         var limits = new AppliedState.Limits(
                 options.tuning().snapshotInterval().toNanos(), options.tuning().snapshotBytes());
         var states = new RaftGroupStateMachine(

@@ -1,6 +1,7 @@
 package io.takhin.daemon.kafka.net;
 
 import io.takhin.common.net.AcceptLoop;
+import io.takhin.daemon.retry.Retry;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -31,11 +32,7 @@ final class Acceptor implements AutoCloseable {
             ConnectionLimits limits,
             List<Processor> processors,
             ClientQuotas quotas) {
-        this.loop = new AcceptLoop(
-                thread,
-                server,
-                this::dispatch,
-                e -> LOG.atWarn().setCause(e).log("Could not accept a connection; retrying"));
+        this.loop = new AcceptLoop(thread, server, this::dispatch, new Retry("accept a Kafka connection"));
         this.limits = limits;
         this.processors = List.copyOf(processors);
         this.quotas = quotas;

@@ -1,4 +1,6 @@
 package io.takhin.daemon.storage.repair;
+import io.takhin.daemon.port.log.CopySourceException;
+
 
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.LogFiles;
@@ -30,6 +32,8 @@ public final class Repair {
                 long endOffset = Math.min(segment.endOffset(), target.offsets().endOffset());
                 if (out.mayKeep(segment)) {
                     out.keep(segment);
+                } else {
+                    replica.requireRoom(segment.sizeBytes());
                 }
                 while (out.endOffset() < endOffset) {
                     long offset = out.endOffset();
@@ -39,7 +43,7 @@ public final class Repair {
                     if (batch == null) {
                         batch = peer.after(offset)
                                 .orElseThrow(
-                                        () -> new IOException("the other replica has no records at offset " + offset));
+                                        () -> new CopySourceException("the other replica has no records at offset " + offset));
                         copied++;
                     }
                     if (BatchBytes.leavesGap(offset, batch) || !out.fits(batch, endOffset)) {
