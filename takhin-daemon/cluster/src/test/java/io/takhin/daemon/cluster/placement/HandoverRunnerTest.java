@@ -1,6 +1,8 @@
 package io.takhin.daemon.cluster.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
@@ -138,6 +140,24 @@ class HandoverRunnerTest implements HandoverRunner.DataGroups {
 
         // Then
         assertTrue(groups[1].has(new PartitionId(ORDERS, 1)));
+    }
+
+    @Test
+    void aPartitionNeverReturnsToADataGroupThatALateReleaseCouldReach() throws IOException {
+        // Given: a complete split
+        decide(new HandoverRunner(this).run(start(0), metadata, index));
+        decide(new MetadataCommand.PlaceGroups(
+                List.of(metadata.control().placed(1).orElseThrow().complete())));
+
+        // When, Then
+        assertInstanceOf(Decision.Accepted.class, merge(0, 1));
+        assertFalse(merge(1, 0) instanceof Decision.Accepted);
+    }
+
+    private Decision merge(int from, int to) {
+        var taking = new DataGroupStage.Taking(from, metadata.partitionsOf(from).toList());
+        var target = metadata.control().placed(to).orElseThrow();
+        return MetadataMachine.decide(metadata, new MetadataCommand.MergeGroups(target.in(taking)));
     }
 
     @Test

@@ -54,7 +54,7 @@ public sealed interface DataCommand {
 
     /**
      * Ends appends to partitions that move to another data group. The reply has their state. Repeating it gives the
-     * same reply.
+     * same reply. A late one does no harm, because partitions only move to data groups with higher numbers.
      */
     record Release(List<PartitionId> partitions) implements DataCommand {
         /** Copies the list. */
