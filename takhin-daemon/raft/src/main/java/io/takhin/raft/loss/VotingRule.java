@@ -38,7 +38,8 @@ public final class VotingRule {
 
     /**
      * Assesses a suspect log from the reports of the reachable replicas, including the replica's own. The reports must
-     * have been made after the log became suspect.
+     * have been requested at once, after the log became suspect. Otherwise an entry could pass from a replica that
+     * loses it before its report to one that has already reported.
      */
     public static Verdict review(SuspectedLoss suspectedLoss, List<LogReport> reports) {
         // A leader has all committed entries of earlier terms, and Ratis commits only what the leader has synced.
