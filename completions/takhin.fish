@@ -467,7 +467,7 @@ function __takhin_options
             printf '%s\t%s\n' \
                 '--min-tolerance' 'also fail if the cluster can\'t lose N more voters' \
                 '--strict' 'also fail if there are warnings' \
-                '--acknowledge' 'acknowledge the log entries that the answering node has skipped, and its repaired replicas; after a recovery, ask whether to resume deleting records' \
+                '--acknowledge' 'acknowledge the log entries that the answering node has skipped, and its repaired replicas; ask whether to delete its records without a topic, and after a recovery whether to resume deleting records' \
                 '--delete-unreadable' 'the same, and delete the records of consumer groups and transactions that the node can\'t read; their earlier state, which is in use, is lost' \
                 '--watch' 'repeat it every 2s until Ctrl-C' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \

@@ -35,8 +35,8 @@ public record HealthCommand(Clients clients) implements Command {
 
     private static final Option<Boolean> ACKNOWLEDGE = Option.flag(
             "--acknowledge",
-            "acknowledge the log entries that the answering node has skipped, and its repaired replicas; after"
-                    + " a recovery, ask whether to resume deleting records");
+            "acknowledge the log entries that the answering node has skipped, and its repaired replicas; ask whether"
+                + " to delete its records without a topic, and after a recovery whether to resume deleting records");
 
     private static final Option<Boolean> DELETE_UNREADABLE = Option.flag(
             "--delete-unreadable",
@@ -82,6 +82,8 @@ public record HealthCommand(Clients clients) implements Command {
             if (problems.stream()
                     .anyMatch(reason -> reason.is(Problem.DELETION_PAUSED) || reason.is(Problem.COPIES_KEPT))) {
                 invocation.confirm("Resume deleting, also the topics and replicas that the recovery has discarded?");
+            } else if (problems.stream().anyMatch(reason -> reason.is(Problem.ORPHANED_RECORDS))) {
+                invocation.confirm("Delete the records on the answering node that belong to no topic?");
             }
             var request = new HealthAcknowledge.Request(delete ? true : null);
             var reply = clients.call(invocation, AdminMethods.HEALTH_ACKNOWLEDGE, request);

@@ -6,7 +6,6 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.InitialSnapshots;
-import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.core.replica.DataSnapshot;
@@ -42,9 +41,9 @@ final class OldDirectory {
         var partitions = metadata.topic(topic).orElseThrow().partitions().toList();
         try (var store =
                 new DiskLogStore(StorageOptions.in(data.resolve("logs")), new KafkaTopicConfigRules(Map.of()))) {
-            store.open(metadata.topics(), (_, _) -> {});
+            store.open(node.clusterId(), metadata.topics(), (_, _) -> {});
             for (var partition : partitions) {
-                new Replicas(store).log(partition).resetTo(start);
+                store.replica(partition).orElseThrow().resetTo(start);
             }
             assertEquals(Map.of(), store.flush(store.partitions()));
         }
@@ -67,6 +66,6 @@ final class OldDirectory {
         for (var partition : partitions.stream().filter(image::has).toList()) {
             image = image.with(partition, new PartitionState(offset, offset, Producers.NONE));
         }
-        return RecordJson.toBytes(DataSnapshot.of(image, Set.of()));
+        return RecordJson.toBytes(DataSnapshot.of(image));
     }
 }

@@ -147,6 +147,20 @@ class DaemonArchitectureTest {
             .mayOnlyBeAccessedByLayers("store", "compact");
 
     @ArchTest
+    static final ArchRule onlyTheExecutorOfAFateCutsOrRemovesTheLogOfAReplica = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(FateExecutor|Log|LazyLog|RestoredRecords)(\\$.*)?")
+            .should()
+            .accessTargetWhere(describe(
+                    "it cuts or removes a log",
+                    access -> access.getTargetOwner().getName().matches(".*\\.(Log|ReplicaLog|LogFiles)")
+                            && Set.of("revertTo", "resetTo", "remove").contains(access.getName())
+                            // The first batch of a mirror sets the start of a log without records.
+                            && !(access.getName().equals("resetTo")
+                                    && access.getOriginOwner().getSimpleName().equals("LogEffects"))))
+            .because("LogFate decides that; only a restore fills logs before any data group has them");
+
+    @ArchTest
     static final ArchRule storageHasNoCycleOfClasses = noCycleOfClasses(STORAGE);
 
     @ArchTest
@@ -261,8 +275,7 @@ class DaemonArchitectureTest {
             .because("every part of the heap is a MemoryShare, so that their sum is known");
 
     /** Queues without a capacity, where something else bounds them: a permit for each element, or a fixed set. */
-    private static final String BOUNDED_OTHERWISE =
-            ".*\\.(ResponseWriter|ConsumeSession|IntervalFlusher|ParallelTasks|Processor)";
+    private static final String BOUNDED_OTHERWISE = ".*\\.(ResponseWriter|ConsumeSession|IntervalFlusher|Processor)";
 
     @ArchTest
     static final ArchRule queuesHaveACapacity = noClasses()

@@ -56,8 +56,8 @@ public class ApplyBenchmark extends PathBenchmark {
     public void open() throws IOException {
         directory = Files.createTempDirectory("takhin-apply");
         store = new DiskLogStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()));
-        var replicas = new Replicas(store);
-        replicas.open(List.of(), Map.of(), (_, _) -> {});
+        var replicas = new Replicas(store, "bench", 1, () -> 0, _ -> true);
+        replicas.open((_, _) -> {});
         group = new DataGroup(0, replicas, new Signals(), new RecordedFaults());
         index = 0;
         apply(DataGroup.toBytes(new DataCommand.PlaceTopic(TOPIC, 7)));

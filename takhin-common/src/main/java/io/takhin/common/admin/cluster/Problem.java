@@ -193,6 +193,12 @@ public enum Problem {
             Effect.WARNING,
             "A node started without its partition logs, and copies those that other nodes have.",
             "Check its volume, then run takhin health --acknowledge against that node."),
+    ORPHANED_RECORDS(
+            Subject.DISK,
+            Effect.WARNING,
+            "A node has records that belong to no topic and were not deleted on request. It keeps them.",
+            "Read what you need from them with takhin node restore-topic. Then run takhin health --acknowledge against"
+                    + " that node, which deletes them after a day."),
     PROBE_FAILED(
             Subject.CLIENT,
             Effect.DELAYS_RESTARTS,

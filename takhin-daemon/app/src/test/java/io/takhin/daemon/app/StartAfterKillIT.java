@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicDelete;
-import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
@@ -41,28 +40,28 @@ class StartAfterKillIT {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void replaysWithoutTopicsThatAreDeletedLaterAndWithoutASecondCopyOfOthers() throws Exception {
+    void deletesTheLogsOfDeletedTopicsAndKeepsNoSecondCopyOfOthers() throws Exception {
         try (var cluster = new ProcessCluster(directory, 1)) {
             // Given
             cluster.startVoters(1);
             fill(cluster);
+            var gone = logsOf("gone-", cluster);
             for (int n = 0; n < TOPICS; n++) {
                 cluster.call(1, AdminMethods.TOPIC_DELETE, new TopicDelete.Request(List.of("gone-" + n), false, false));
             }
 
             // When
             cluster.kill(1);
-            var gone = deleteLogsOf("gone-", cluster);
-            var seen = new HashSet<String>();
-            long killed = start(cluster, seen);
+
+            long killed = start(cluster);
             cluster.terminate(1);
-            long terminated = start(cluster, seen);
+            long terminated = start(cluster);
             System.out.println("ready after SIGKILL: " + killed + " ms, after SIGTERM: " + terminated + " ms");
 
             // Then
             assertEquals(TOPICS, gone.size());
-            gone.retainAll(seen);
-            assertEquals(Set.of(), gone, "directories that were built again");
+            cluster.await(
+                    "the deletion of their logs", () -> logsOf("gone-", cluster).isEmpty());
             assertFalse(cluster.log(1).contains("Moved records to the trash"), cluster.log(1));
             assertEquals(Set.of(), strays(cluster));
             assertEquals(
@@ -99,13 +98,10 @@ class StartAfterKillIT {
         }
     }
 
-    private static long start(ProcessCluster cluster, Set<String> built) throws IOException {
+    private static long start(ProcessCluster cluster) throws IOException {
         long from = System.nanoTime();
         cluster.start(1);
-        cluster.await("ready", () -> {
-            built.addAll(names(cluster.data(1).resolve("logs")));
-            return cluster.health(1).ready();
-        });
+        cluster.await("ready", () -> cluster.health(1).ready());
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - from);
     }
 
@@ -127,14 +123,12 @@ class StartAfterKillIT {
         }
     }
 
-    /** Deletes the directories of topics by the beginning of their names, so that it shows who builds them again. */
-    private static Set<String> deleteLogsOf(String prefix, ProcessCluster cluster) throws IOException {
+    /** The directories of the topics whose names have a prefix. */
+    private static Set<String> logsOf(String prefix, ProcessCluster cluster) {
         var logs = cluster.data(1).resolve("logs");
         var found = names(logs);
         found.removeIf(id -> names(logs.resolve(id)).stream().noneMatch(name -> name.startsWith(prefix)));
-        for (var id : found) {
-            DurableFiles.deleteTree(logs.resolve(id));
-        }
+
         return found;
     }
 

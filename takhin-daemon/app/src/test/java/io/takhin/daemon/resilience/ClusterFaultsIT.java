@@ -122,6 +122,7 @@ class ClusterFaultsIT {
             assertEquals(List.of(), List.copyOf(reader.problems()), () -> what(done));
             assertEquals(List.of(), records.problems(), () -> what(done));
             assertEquals(List.of(), register.history().problems(), () -> what(done));
+            assertNoRepair(cluster);
             assertTrue(register.history().reads() > 0, "nothing was read from the register");
             Segments.awaitIdentical(cluster, TOPIC, PARTITIONS);
             for (int id : cluster.ids()) {
@@ -196,6 +197,7 @@ class ClusterFaultsIT {
                 assertTrue(verified.identical(), verified::toString);
                 assertTrue(verified.groups().size() > 2, "the data group was not split");
             }
+            assertNoRepair(cluster);
             Tally.print(injected, clients.acknowledged());
         } finally {
             System.out.print(stalls.table());
@@ -211,6 +213,21 @@ class ClusterFaultsIT {
                 cluster.bootstrap(),
                 Map.of("request.timeout.ms", requestTimeoutMs),
                 Boolean.getBoolean("takhin.large") ? NumberedProducer.Load.LARGE : NumberedProducer.Load.DEFAULT);
+    }
+
+    /**
+     * No fault damages a partition log, so a repair would be a false alarm. Restarts have cleared it from the health.
+     */
+    private static void assertNoRepair(ProcessCluster cluster) {
+        for (int id : cluster.ids()) {
+            assertEquals(
+                    List.of(),
+                    cluster.log(id)
+                            .lines()
+                            .filter(line -> line.contains("a damaged replica was repaired"))
+                            .toList(),
+                    "node " + id);
+        }
     }
 
     private static Health health(HttpAdminClient admin) {

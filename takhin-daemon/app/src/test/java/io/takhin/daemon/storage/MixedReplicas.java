@@ -223,7 +223,8 @@ final class MixedReplicas {
         void start() throws IOException {
             node.newStore();
             repairs = new RepairedReplica(node.store(), topic);
-            var _ = node.store().openAll(List.of(topic), Map.of(id, new OffsetRange(0, durableEnd)), (_, _) -> {});
+            var _ = node.store()
+                    .openAll(List.of(topic), Map.of(id, Claims.synced(new OffsetRange(0, durableEnd))), (_, _) -> {});
             var _ = log().findDamage();
         }
 

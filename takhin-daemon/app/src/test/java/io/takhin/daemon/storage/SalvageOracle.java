@@ -59,7 +59,7 @@ record SalvageOracle(ReplicaLog log, ModelLog model, List<LogLoss> losses) {
         var lost = LostOffsets.NONE.plus(losses.getLast().lost(), new OffsetRange(start, end));
         var node = new SimulatedNode(0);
         node.newStore();
-        node.store().open(List.of(topic), (_, _) -> {});
+        node.store().open("test", List.of(topic), (_, _) -> {});
         var other = node.store().replica(log.id()).orElseThrow();
         other.appendCommitted(ModelBatch.join(model.batches(0, end)));
         other.skipTo(end);

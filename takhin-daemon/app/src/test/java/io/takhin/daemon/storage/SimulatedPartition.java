@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.LogFate;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.OfflineCause;
@@ -20,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -192,6 +194,11 @@ final class SimulatedPartition {
     void started() {
         var found = new OffsetRange(log().startOffset(), log().endOffset());
         Supplier<String> problem = () -> this + " has opened with " + found;
+        if (log().owner().state() == LogOwner.State.COPYING && found.endOffset() < endOffset) {
+            assertTrue(!faults.isEmpty(), () -> "only a repair copies, but " + problem.get());
+            behind = true;
+            return;
+        }
         // A swap with manifest.tmp can complete a trim that a crash had undone.
         long startMax = hasForeignBatches() ? Math.max(startOffset, trimmedMax) : startOffset;
         assertTrue(durable.startOffset() <= found.startOffset() && found.startOffset() <= startMax, problem);
@@ -277,8 +284,10 @@ final class SimulatedPartition {
         if (!node.standalone) {
             durable = OffsetRange.EMPTY;
             endOffset = 0;
-            node.store().remove(topic, List.of(id));
-            assertEquals(Map.of(), node.store().place(topic, List.of(id)));
+            node.store().follow(_ -> RecoveryNeed.SPARE);
+            assertEquals(
+                    LogFate.Action.DELETE, node.store().settle(id, Claims.MOVED).action());
+            var _ = node.store().settle(topic, id, Claims.replicated(OffsetRange.EMPTY));
             catchUp();
         }
     }
@@ -292,13 +301,15 @@ final class SimulatedPartition {
         if (hasFailedCommit() || (!isDamaged() && node.oneIn(4))) {
             // A copy into a log that has lost its manifest overwrites the segments.
             onlyManifest = false;
-            var _ = node.store().reopen(topic, id, offsets());
+            var _ = node.store().reopen(topic, id, Claims.replicated(offsets()));
         }
         catchUp();
     }
 
     private void catchUp() throws IOException {
-        log().revertTo(endOffset);
+        // The simulation has no snapshots of incomplete logs, so a log stays whole while it catches up.
+        var _ = node.store()
+                .settle(topic, id, Claims.replicated(new OffsetRange(0, Math.min(endOffset, log().endOffset()))));
         long first = startOffset == model.endOffset()
                 ? startOffset
                 : Math.min(startOffset, model.batchAt(startOffset).baseOffset());
@@ -344,7 +355,7 @@ final class SimulatedPartition {
             onlyManifest = false;
             node.store().empty(topic, id);
         }
-        var _ = node.store().reopen(topic, id, offsets());
+        var _ = node.store().reopen(topic, id, Claims.replicated(offsets()));
         catchUp();
         flush();
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.storage.disk.FileFaults;
 import io.takhin.daemon.storage.disk.MemoryDisk;
@@ -341,15 +342,17 @@ final class StoreSimulation {
     private void start() throws IOException {
         node.trace.add("start");
         node.newStore();
+        node.store().follow(_ -> RecoveryNeed.SPARE);
         node.store().onDamage((id, damage) -> {
             partitions.get(id).report(damage);
             return !node.standalone;
         });
         if (node.standalone) {
-            node.store().open(topics, (_, _) -> {});
+            node.store().open("test", topics, (_, _) -> {});
         } else {
             var snapshots = partitions.values().stream()
-                    .collect(Collectors.toMap(partition -> partition.id, SimulatedPartition::durable));
+                    .collect(Collectors.toMap(
+                            partition -> partition.id, partition -> Claims.synced(partition.durable())));
             node.store()
                     .openAll(topics, snapshots, (_, _) -> {})
                     .forEach((id, failure) -> partitions.get(id).failed(failure));

@@ -13,7 +13,6 @@ import io.takhin.daemon.cluster.node.SystemEnvironment;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.recover.ClusterRecovery;
 import io.takhin.daemon.port.log.LogStore;
-import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
 
@@ -64,7 +63,7 @@ public final class BackendStart {
         var pending = identity.pending();
         var ids = pending == null ? before : new RaftGroupIds(options.clusterId(), hosted.open(), pending.epoch());
         if (pending != null) {
-            ports.logs().follow(RemovalRule.always(RemovalRule.Need.KEPT));
+
             environment.store(before).switchTo(ids, pending, ClusterRecovery.firstCommands(pending.epoch()));
             identity = identity.recovering(pending.epoch(), null);
             identity.write(options.directory());
@@ -84,7 +83,7 @@ public final class BackendStart {
         // later.
         ports.logs().compactOnlyIf(_ -> false);
 
-        replicas.restore(progress);
+        replicas.restore(pending != null, progress);
         var backend = new RaftBackend(options, ports, ids, hosted, events, environment, replicas, registry);
         backend.start(handler, options.listen());
         return backend;

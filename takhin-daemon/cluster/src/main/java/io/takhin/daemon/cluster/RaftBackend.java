@@ -172,9 +172,10 @@ public final class RaftBackend implements Backend {
                 member::isForming,
                 member::isCleared);
         this.isolation = new IsolationDetector(groups, options.tuning().electionMax());
-        var lastCopies = new LastCopies(groups, catchUp, member.locations());
+        var lastCopies = new LastCopies(groups, catchUp, member.locations(), replicas::mayHaveLostEntries);
         var hosting = new ReplicaHosting(groups, replicas, node, directories, hosted, lastCopies);
         ports.logs().follow(lastCopies);
+        groups.replicas().follow(lastCopies);
         member.placed(hosting::placed);
         this.maintenance = new MaintenanceTasks(options, groups, placement, member, threads, ports, catchUp, () -> {
             // Until it has caught up with the metadata group, the node may know outdated placements.

@@ -20,8 +20,10 @@ import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.DataCommand;
+import io.takhin.daemon.core.replica.LogClaims;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.port.Records;
+import io.takhin.daemon.storage.Claims;
 import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
@@ -60,8 +62,9 @@ class DataGroupTest {
         var rules = new KafkaTopicConfigRules(Map.of());
         var store = new DiskLogStore(StorageOptions.in(directory.resolve(name)), rules);
         stores.add(store);
-        var replicas = new Replicas(store);
-        replicas.open(List.of(), Map.of(), (_, _) -> {});
+        var replicas = new Replicas(store, Claims.CLUSTER, 1, () -> 0, _ -> true);
+        replicas.follow(_ -> LogClaims.Listing.UNKNOWN);
+        replicas.open((_, _) -> {});
         return new DataGroup(0, replicas, new Signals(), new RecordedFaults());
     }
 

@@ -68,7 +68,11 @@ class HostileEntriesIT {
             Replicas.assertIdentical(cluster, topic);
 
             // When a salvage has lost the last record of one replica
-            var log = cluster.node(2).localRaftGroups().replicas().log(partition);
+            var log = cluster.node(2)
+                    .localRaftGroups()
+                    .replicas()
+                    .online(partition)
+                    .orElseThrow();
             long end = log.endOffset();
             log.revertTo(end - 1);
             log.skipTo(end);

@@ -19,7 +19,7 @@ import org.slf4j.event.Level;
 
 class RetryTest {
 
-    private static final IOException FULL = new IOException("the disk is full");
+    private final IOException full = new IOException("the disk is full");
 
     @RegisterExtension
     final CapturedLog log = new CapturedLog(Retry.class.getName());
@@ -28,9 +28,9 @@ class RetryTest {
     private final Retry retry = new Retry("write the file", () -> nowNanos);
 
     private void failFor(Duration time) {
-        retry.failed(FULL);
+        retry.failed(full);
         nowNanos += time.toNanos();
-        retry.failed(FULL);
+        retry.failed(full);
     }
 
     private List<String> lines() {
@@ -77,7 +77,7 @@ class RetryTest {
         retry.succeeded();
 
         // When
-        retry.failed(FULL);
+        retry.failed(full);
 
         // Then
         assertTrue(retry.isDue());
@@ -111,7 +111,7 @@ class RetryTest {
         var retries = new Retries<Integer>(number -> "load " + number, () -> nowNanos);
 
         // When
-        List.of(1, 2, 3).forEach(number -> retries.failed(number, FULL, Level.WARN, Duration.ofMinutes(5)));
+        List.of(1, 2, 3).forEach(number -> retries.failed(number, full, Level.WARN, Duration.ofMinutes(5)));
         retries.retryNow(number -> number == 2);
         retries.retainIf(number -> number != 3);
 

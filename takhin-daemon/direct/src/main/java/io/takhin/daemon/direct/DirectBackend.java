@@ -106,7 +106,8 @@ public final class DirectBackend implements Backend {
         // The topic defaults must apply before retention and compaction start.
         ports.rules().useDefaultsIn(ports.store().image().control());
         var _ = backend.onMetadata(image -> ports.rules().useDefaultsIn(image.control()));
-        ports.logs().open(ports.store().image().topics(), progress);
+        ports.logs()
+                .open(ports.store().image().clusterId(), ports.store().image().topics(), progress);
         for (var topic : ports.store().image().topics()) {
             backend.partitions.serve(topic);
         }

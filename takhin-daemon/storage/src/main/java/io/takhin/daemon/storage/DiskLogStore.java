@@ -5,8 +5,12 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.LogClaims;
+import io.takhin.daemon.core.replica.LogFate;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.LostOffsets;
 import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.file.ProcessLimits;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.port.PartitionScans;
@@ -34,7 +38,6 @@ import io.takhin.daemon.storage.log.Trash;
 import io.takhin.daemon.storage.segment.SegmentName;
 import io.takhin.daemon.storage.validate.AppendValidator;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
@@ -45,7 +48,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -60,6 +62,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Time;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,8 +86,11 @@ public final class DiskLogStore implements ReplicaStore {
 
     private final Map<PartitionId, LogSlot> logs = new ConcurrentHashMap<>();
 
-    /** The topic state of each partition that was configured before its log was added to the store. */
-    private final Map<PartitionId, TopicState> configured = new ConcurrentHashMap<>();
+    /**
+     * The directories that an earlier process has left of logs that this store has not added; null until they are
+     * listed. Guarded by {@code this}.
+     */
+    private @Nullable Map<PartitionId, Path> leftovers;
 
     private final ScheduledExecutorService background;
     private final SharedSyncs sync;
@@ -92,6 +98,7 @@ public final class DiskLogStore implements ReplicaStore {
     private final LogDirectories directories;
     private final Compactor compactor;
     private final LogMaintenance maintenance;
+    private volatile String clusterId = "";
     private volatile boolean keepsTails;
     private volatile boolean wasEmpty;
 
@@ -128,16 +135,17 @@ public final class DiskLogStore implements ReplicaStore {
             ScheduledExecutorService background) {
         this.background = background;
         this.sync = new SharedSyncs(options.directory());
+        var trash = new Trash(options.directory(), time);
         var synced = new SyncedOffsets(options.syncedOffsets());
         this.parts = new StoreParts(
                 options,
                 rules,
                 new AppendValidator(options.decompressedBytesMax(), options.memory(), time),
                 table,
-                new LogOpener(time, background),
+                new FateExecutor(new LogOpener(time, background), trash),
                 new OpenLogs(sync, synced, () -> openMax.applyAsInt(logs.size()), time),
                 synced,
-                new Trash(options.directory(), time),
+                trash,
                 new DamageReports(),
                 new LogHasher(options.decompressedBytesMax(), options.cleanerBufferBytes()),
                 () -> keepsTails,
@@ -166,19 +174,21 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public void open(Collection<TopicState> topics, Progress progress) throws IOException {
+    public void open(String cluster, Collection<TopicState> topics, Progress progress) throws IOException {
         keepsTails = true;
-        follow(RemovalRule.NONE);
+        clusterId = cluster;
+        follow(_ -> RecoveryNeed.SPARE);
         begin();
         var known = topics.stream().map(TopicState::id).collect(Collectors.toSet());
-        removeStrays(known);
-        parts.synced().open(id -> known.contains(id.topicId()));
-        for (var topic : topics) {
-            topic.partitions()
-                    .forEach(id -> add(topic, id, parts.synced().get(id).offsets()));
+        var names = known.stream().map(TopicId::toString).collect(Collectors.toSet());
+        for (var directory : directories.topics()) {
+            if (!names.contains(String.valueOf(directory.getFileName()))) {
+                var _ = directories.reportUnlessEmpty(directory);
+            }
         }
-        for (var failure : checkAll(LogSlot.End.AT_LEAST, parts.table().wasIntact(), progress)
-                .values()) {
+        parts.synced().open(id -> known.contains(id.topicId()));
+        topics.forEach(this::create);
+        for (var failure : checkAll(parts.table().wasIntact(), progress).values()) {
             if (!(failure instanceof DamagedLogException)) {
                 throw new IOException("can't open a log: " + failure, failure);
             }
@@ -192,11 +202,6 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public void keepTruncated(boolean keep) {
-        parts.trash().keepTruncated(keep);
-    }
-
-    @Override
     public void follow(RemovalRule rule) {
         parts.trash().follow(rule);
     }
@@ -207,22 +212,22 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public void copyInterrupted() throws IOException {
-        parts.trash().copyInterrupted();
-    }
-
-    @Override
     public Map<PartitionId, Exception> openAll(
-            Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress)
+            Collection<TopicState> topics, Map<PartitionId, LogClaims.Claim> claims, Progress progress)
             throws IOException {
         begin();
         var failures = new HashMap<PartitionId, Exception>();
         for (var topic : topics) {
-            var here = topic.partitions().filter(offsets::containsKey).toList();
-            here.forEach(id -> add(topic, id, offsets.getOrDefault(id, OffsetRange.EMPTY)));
-            failures.putAll(place(topic, here));
+            for (var id : topic.partitions().toList()) {
+                var claim = claims.get(id);
+                if (claim != null) {
+                    add(topic, id, claim.owner(), claim.offsets());
+                }
+            }
+            failures.putAll(
+                    place(topic, topic.partitions().filter(claims::containsKey).toList()));
         }
-        failures.putAll(checkAll(LogSlot.End.EXACT, true, progress));
+        failures.putAll(checkAll(true, progress));
         maintenance.start(background);
         return failures;
     }
@@ -233,9 +238,12 @@ public final class DiskLogStore implements ReplicaStore {
         parts.trash().open();
     }
 
-    private LogSlot add(TopicState topic, PartitionId id, OffsetRange offsets) {
-        return logs.computeIfAbsent(
-                id, _ -> new LogSlot(parts, Objects.requireNonNullElse(configured.remove(id), topic), id, offsets));
+    private LogSlot add(TopicState topic, PartitionId id, LogOwner owner, OffsetRange offsets) {
+        return logs.computeIfAbsent(id, _ -> new LogSlot(parts, topic, id, owner, offsets));
+    }
+
+    private LogSlot add(TopicState topic, PartitionId id) {
+        return add(topic, id, LogOwner.NONE, OffsetRange.EMPTY);
     }
 
     /**
@@ -243,8 +251,7 @@ public final class DiskLogStore implements ReplicaStore {
      * deferred to their first use or the background inspection, because a summary's answers are correct whatever the
      * files contain.
      */
-    private Map<PartitionId, Exception> checkAll(LogSlot.End end, boolean mayDefer, Progress progress)
-            throws IOException {
+    private Map<PartitionId, Exception> checkAll(boolean mayDefer, Progress progress) throws IOException {
         wasEmpty = !hasLogs()
                 && logs.values().stream()
                         .anyMatch(slot ->
@@ -263,9 +270,9 @@ public final class DiskLogStore implements ReplicaStore {
                 .toList();
         var failures = new ConcurrentHashMap<PartitionId, Exception>();
         var done = new AtomicInteger();
-        ParallelTasks.run(parts.options().openThreads(), "open", due, slot -> {
+        ParallelTasks.run(parts.options().openThreads(), due, slot -> {
             try {
-                slot.check(end);
+                slot.check(true);
             } catch (IOException | RuntimeException e) {
                 failures.put(slot.id(), e);
             }
@@ -281,49 +288,50 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public void removeStrays(Collection<TopicId> known) throws IOException {
-        directories.removeStrays(known);
+    public synchronized Set<PartitionId> leftovers() throws IOException {
+        return Set.copyOf(listLeftovers().keySet());
     }
 
-    @Override
-    public Set<PartitionId> stored(TopicState topic) throws IOException {
-        return directories.stored(topic);
+    private synchronized Optional<Path> leftover(PartitionId id) throws IOException {
+        return Optional.ofNullable(listLeftovers().get(id));
+    }
+
+    private synchronized Map<PartitionId, Path> listLeftovers() throws IOException {
+        if (leftovers == null) {
+            var found = directories.logs();
+            found.keySet().removeIf(logs::containsKey);
+            // The copy is as small as what remains.
+            leftovers = new HashMap<>(found);
+        }
+        return leftovers;
     }
 
     @Override
     public void create(TopicState topic) {
-        topic.partitions().forEach(id -> add(topic, id, OffsetRange.EMPTY));
+        var owner = LogOwner.NONE;
+        for (var id : topic.partitions().toList()) {
+            // Equal owners share one object.
+            var next = LogOwner.of(clusterId, topic, id.partition(), 0);
+            owner = next.equals(owner) ? owner : next;
+            add(topic, id, owner, parts.synced().get(id).offsets());
+        }
     }
 
     @Override
     public Map<PartitionId, Exception> place(TopicState topic, Collection<PartitionId> partitions) {
-        configure(topic, partitions);
+        partitions.forEach(id -> add(topic, id).configure(topic));
         try {
             // An unusable config is reported before the first record.
             var _ = parts.rules().logConfig(topic.configs());
+            return Map.of();
         } catch (RuntimeException e) {
             return partitions.stream().collect(Collectors.toMap(id -> id, _ -> e));
         }
-        partitions.forEach(id -> add(topic, id, OffsetRange.EMPTY));
-        return Map.of();
     }
 
     @Override
     public void configure(TopicState topic) {
-        configure(topic, topic.partitions().toList());
-    }
-
-    @Override
-    public void configure(TopicState topic, Collection<PartitionId> partitions) {
-        for (var id : partitions) {
-            var slot = logs.computeIfAbsent(id, _ -> {
-                configured.put(id, topic);
-                return null;
-            });
-            if (slot != null) {
-                slot.configure(topic);
-            }
-        }
+        topic.partitions().forEach(id -> find(id).ifPresent(slot -> slot.configure(topic)));
     }
 
     Optional<LogSlot> find(PartitionId partition) {
@@ -375,42 +383,67 @@ public final class DiskLogStore implements ReplicaStore {
 
     @Override
     public void delete(TopicState topic) throws IOException {
-        boolean mayNeed = parts.trash().mayNeed(topic.id());
-        if (mayNeed) {
-            remove(topic, stored(topic));
-        }
         var directory = parts.directory(topic);
         var wereOpen = topic.partitions().flatMap(id -> forget(id).stream()).toList();
-        if (Files.exists(directory) && (!mayNeed || stored(topic).isEmpty())) {
+        if (Files.exists(directory)) {
             var target = parts.trash().take(directory, wereOpen.isEmpty() ? 0 : deleteDelayMs(topic));
             wereOpen.forEach(files -> files.movedTo(target.resolve(directory.relativize(files.directory()))));
+            // The next start would report a directory that a power loss has brought back.
+            DurableFiles.syncParent(directory);
         }
     }
 
     @Override
-    public void remove(TopicState topic, Collection<PartitionId> partitions) {
-        for (var id : partitions) {
-            var wasOpen = forget(id);
-            try {
-                var target = parts.files(topic, id).remove(wasOpen.isEmpty() ? 0 : deleteDelayMs(topic));
-                wasOpen.ifPresent(files -> files.movedTo(target));
-            } catch (IOException e) {
-                LOG.atWarn()
-                        .addKeyValue("topic", topic.name())
-                        .addKeyValue("partition", id.partition())
-                        .setCause(e)
-                        .log("Could not move a log to the trash; will retry after the next start");
+    public LogFate settle(TopicState topic, PartitionId partition, LogClaims.Claim claim) throws IOException {
+        directories.claimed(topic, partition);
+        return add(topic, partition).settle(claim);
+    }
+
+    @Override
+    public LogFate settle(PartitionId partition, LogClaims.None none) throws IOException {
+        var slot = logs.get(partition);
+        var directory = slot == null
+                ? leftover(partition).orElse(null)
+                : parts.files(slot.topic(), partition).directory();
+        if (directory == null) {
+            return new LogFate(LogFate.Finding.DELETED, LogOwner.NONE, RecoveryNeed.SPARE);
+        }
+        var files = parts.files(partition, directory);
+        var fate = parts.fates().decide(files, none);
+        if (fate.action() == LogFate.Action.DELETE || fate.finding() == LogFate.Finding.ORPHAN) {
+            var wasOpen = forget(partition);
+            if (fate.finding() != LogFate.Finding.ORPHAN || !directories.reportUnlessEmpty(directory)) {
+                parts.fates()
+                        .delete(
+                                wasOpen.orElse(files),
+                                fate,
+                                slot == null || wasOpen.isEmpty() ? 0 : deleteDelayMs(slot.topic()));
+            }
+            synchronized (this) {
+                if (leftovers != null) {
+                    leftovers.remove(partition);
+                }
             }
         }
+        return fate;
     }
 
     /**
-     * Closes a log, and returns its files if it was open. Their removal needs no sync: files that a power loss brings
-     * back belong to no log, or are discarded when the log is added again.
+     * Describes the records on disk that belong to no topic and were not deleted on request; empty if there are none.
      */
+    public Optional<String> orphans() {
+        return directories.describeOrphans();
+    }
+
+    /** Moves the {@link #orphans} to the trash, where they stay for a day. Returns the number of their directories. */
+    public int acknowledgeOrphans() throws IOException {
+        return directories.acknowledgeOrphans();
+    }
+
+    /** Closes a log, and returns its files if it was open. */
     private Optional<LogFiles> forget(PartitionId id) {
         var wasOpen = Optional.ofNullable(logs.remove(id)).flatMap(LogSlot::remove);
-        configured.remove(id);
+
         parts.table().remove(id);
         parts.synced().remove(id);
         return wasOpen;
@@ -423,21 +456,27 @@ public final class DiskLogStore implements ReplicaStore {
     }
 
     @Override
-    public ReplicaLog reopen(TopicState topic, PartitionId partition, OffsetRange offsets) throws IOException {
-        var slot = add(topic, partition, offsets);
-        slot.reopen(offsets, LogSlot.End.ANY);
-        return new LazyLog(slot);
+    public LogFate reopen(TopicState topic, PartitionId partition, LogClaims.Claim claim) throws IOException {
+        return add(topic, partition).reopen(claim);
+    }
+
+    @Override
+    public void markIncomplete(PartitionId partition) throws IOException {
+        var _ = find(partition).orElseThrow(ClosedChannelException::new).use(log -> {
+            log.own(log.manifest().owner().in(LogOwner.State.COPYING));
+            return log;
+        });
     }
 
     @Override
     public OptionalInt repair(TopicState topic, PartitionId partition, OffsetRange offsets, Batches source)
             throws IOException {
-        return new LogRepairs(add(topic, partition, offsets)).repair(offsets, source);
+        return new LogRepairs(add(topic, partition)).repair(offsets, source);
     }
 
     @Override
     public void empty(TopicState topic, PartitionId partition) throws IOException {
-        new LogRepairs(add(topic, partition, OffsetRange.EMPTY)).empty();
+        new LogRepairs(add(topic, partition)).empty();
     }
 
     @Override
@@ -449,7 +488,7 @@ public final class DiskLogStore implements ReplicaStore {
             boolean dryRun,
             Predicate<LogLoss> accepts)
             throws IOException {
-        return new LogRepairs(add(topic, partition, offsets)).salvage(offsets, others, dryRun, accepts);
+        return new LogRepairs(add(topic, partition)).salvage(offsets, others, dryRun, accepts);
     }
 
     @Override
@@ -472,11 +511,7 @@ public final class DiskLogStore implements ReplicaStore {
 
     @Override
     public void forEach(Collection<PartitionId> partitions, Consumer<PartitionId> task) {
-        try {
-            ParallelTasks.run(parts.options().openThreads(), "restore", List.copyOf(partitions), task::accept);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        ParallelTasks.run(parts.options().openThreads(), List.copyOf(partitions), task);
     }
 
     @Override

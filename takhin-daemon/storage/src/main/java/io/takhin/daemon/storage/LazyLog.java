@@ -5,6 +5,7 @@ import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.replica.AppendOrigin;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.LostOffsets;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.ActiveProducer;
@@ -188,8 +189,8 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
 
     @Override
     public void revertTo(long endOffset) throws IOException {
-        slot.discardIfUnused();
-        change(log -> endOffset >= log.endOffset(), log -> log.revertTo(endOffset));
+
+        change(log -> endOffset >= log.endOffset(), log -> log.revertTo(endOffset, owner()));
     }
 
     @Override
@@ -199,12 +200,22 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
 
     @Override
     public void resetTo(long offset) throws IOException {
-        change(_ -> false, log -> log.resetTo(offset));
+        change(_ -> false, log -> log.resetTo(offset, owner()));
+    }
+
+    @Override
+    public void restartCopy(long offset) throws IOException {
+        change(_ -> false, log -> slot.store().fates().restartCopy(log, offset));
+    }
+
+    @Override
+    public LogOwner owner() {
+        return slot.owner();
     }
 
     @Override
     public void inspect() throws IOException {
-        slot.check(LogSlot.End.EXACT);
+        slot.check(false);
         if (slot.ifOpen().isPresent()) {
             var _ = slot.visit(log -> {
                 log.inspect();

@@ -3,23 +3,41 @@ package io.takhin.daemon.storage;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.LogFate;
+import io.takhin.daemon.core.replica.LogOwner;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The operations of {@link DiskLogStore} that search its directory, whichever logs are open. */
-record LogDirectories(StoreParts store) {
+/**
+ * Searches the directory of a store, whichever logs are open, and remembers the records that belong to no topic.
+ * Thread-safe.
+ */
+final class LogDirectories {
+
+    private static final Pattern TOPIC = Pattern.compile("[\\w-]{22}");
+    private static final Pattern LOG = Pattern.compile(".+-(\\d{1,9})");
+
+    private final StoreParts store;
+
+    /** The directories with records of no topic. They stay until an operator acknowledges them. */
+    private final Set<Path> orphans = new ConcurrentSkipListSet<>();
+
+    LogDirectories(StoreParts store) {
+        this.store = store;
+    }
 
     /** The directories of topics, without the trash and unrelated entries of the volume. */
     List<Path> topics() throws IOException {
@@ -29,46 +47,99 @@ record LogDirectories(StoreParts store) {
                 .toList();
     }
 
-    void removeStrays(Collection<TopicId> known) throws IOException {
-        var names = known.stream().map(TopicId::toString).collect(Collectors.toSet());
+    /** The directories of all logs. Reports the records in directories that are not named like a topic. */
+    Map<PartitionId, Path> logs() throws IOException {
+        var found = new HashMap<PartitionId, Path>();
         for (var topic : topics()) {
-            if (!names.contains(name(topic))) {
-                store.trash()
-                        .keep(
-                                topic,
-                                "no data group on this node has their topic; to keep them, move them out of the data"
-                                        + " directory");
+            if (!TOPIC.matcher(name(topic)).matches()) {
+                reportUnlessEmpty(topic);
+                continue;
             }
+            for (var log : list(topic)) {
+                partitionOf(log).ifPresent(id -> found.put(id, log));
+            }
+        }
+        return found;
+    }
+
+    /** Reports the directory of a topic or a log that belongs to no topic, and returns false if it has no records. */
+    boolean reportUnlessEmpty(Path directory) throws IOException {
+        if (!hasRecords(directory) && list(directory).stream().noneMatch(LogDirectories::hasRecords)) {
+            return false;
+        }
+        orphans.add(directory);
+        return true;
+    }
+
+    private static Optional<PartitionId> partitionOf(Path log) {
+        var topic = name(Objects.requireNonNull(log.getParent()));
+        var number = LOG.matcher(name(log));
+        return TOPIC.matcher(topic).matches() && number.matches()
+                ? Optional.of(new PartitionId(TopicId.parse(topic), Integer.parseInt(number.group(1))))
+                : Optional.empty();
+    }
+
+    /** Ends the report of a log that a data group has claimed again. */
+    void claimed(TopicState topic, PartitionId id) {
+        if (!orphans.isEmpty()) {
+            orphans.remove(store.files(topic, id).directory());
         }
     }
 
-    Set<PartitionId> stored(TopicState topic) throws IOException {
-        var log = Pattern.compile(Pattern.quote(topic.name()) + "-(\\d{1,9})");
-        return list(store.directory(topic)).stream()
-                .map(entry -> log.matcher(name(entry)))
-                .filter(Matcher::matches)
-                .map(name -> new PartitionId(topic.id(), Integer.parseInt(name.group(1))))
-                .collect(Collectors.toSet());
+    Optional<String> describeOrphans() {
+        orphans.removeIf(Files::notExists);
+        var all = List.copyOf(orphans);
+        return all.stream()
+                .findFirst()
+                .map(first -> (all.size() == 1
+                                ? first + " has"
+                                : first + " and " + (all.size() - 1) + " more directories have")
+                        + " records that belong to no topic");
+    }
+
+    int acknowledgeOrphans() throws IOException {
+        var all = orphans.stream().filter(Files::exists).toList();
+        for (var directory : all) {
+            var id = partitionOf(directory);
+            if (id.isPresent()) {
+                store.fates()
+                        .delete(
+                                store.files(id.get(), directory),
+                                new LogFate(LogFate.Finding.LEFTOVER, LogOwner.NONE, RecoveryNeed.KEPT),
+                                0);
+            } else {
+                store.trash().keep(directory, "they belong to no topic");
+            }
+            orphans.remove(directory);
+        }
+        return all.size();
     }
 
     Map<PartitionId, List<Path>> withRecords(Map<PartitionId, TopicState> partitions) {
         var copies = store.trash().copies();
-        var strays = new HashMap<TopicId, List<Path>>();
         var found = new HashMap<PartitionId, List<Path>>();
-        partitions.forEach((id, topic) -> {
-            var log = store.files(topic, id).directory();
-            var paths = new ArrayList<>(List.of(log));
-            paths.addAll(copies.getOrDefault(id, List.of()));
-            strays.computeIfAbsent(topic.id(), store.trash()::keptOf)
-                    .forEach(stray -> paths.add(stray.resolve(name(log))));
-            found.put(id, paths.stream().filter(LogDirectories::hasRecords).toList());
-        });
+        partitions.forEach((id, topic) -> found.put(
+                id,
+                Stream.concat(
+                                Stream.of(store.files(topic, id).directory()),
+                                copies.getOrDefault(id, List.of()).stream())
+                        .filter(LogDirectories::hasRecords)
+                        .toList()));
         return found;
     }
 
     private static boolean hasRecords(Path log) {
-        var segments = log.toFile().listFiles(file -> file.getName().endsWith(".log") && file.length() > 0);
-        return segments != null && segments.length > 0;
+        try {
+            for (var file : list(log)) {
+                if (name(file).endsWith(".log") && Files.size(file) > 0) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            // What can't be read may have records.
+            return !(e instanceof NoSuchFileException);
+        }
     }
 
     private static List<Path> list(Path directory) throws IOException {

@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage;
 
+import io.takhin.daemon.core.replica.LogClaims;
 import io.takhin.daemon.core.replica.LostOffsets;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.CopiedBatches;
@@ -34,7 +35,10 @@ record LogRepairs(LogSlot slot) {
     }
 
     void empty() throws IOException {
-        var _ = slot.rebuild((files, _) -> files.remove(0));
+        var _ = slot.rebuild((files, _) -> {
+            slot.store().fates().removeDamaged(files, false);
+            return files;
+        });
     }
 
     LogLoss salvage(OffsetRange offsets, List<ReplicaStore.Batches> others, boolean dryRun, Predicate<LogLoss> accepts)
@@ -52,13 +56,13 @@ record LogRepairs(LogSlot slot) {
 
     private LogLoss salvage(RebuildTarget target, List<ReplicaStore.Batches> others, Predicate<LogLoss> accepts)
             throws IOException {
-        LogSlot.FileOperation<LogLoss> salvage =
-                (files, manifest) -> Salvage.run(files, manifest.orElse(Manifest.EMPTY), target, others, accepts);
+        LogSlot.FileOperation<LogLoss> salvage = (files, manifest) ->
+                Salvage.run(files, manifest.orElse(Manifest.EMPTY).with(slot.owner()), target, others, accepts);
         if (target.dryRun()) {
             return slot.examine(salvage);
         }
         var loss = slot.rebuild(salvage);
-        slot.reopen(target.offsets(), LogSlot.End.EXACT);
+        var _ = slot.reopen(new LogClaims.Claim(slot.owner(), target.offsets(), LogClaims.Basis.SYNCED));
         return loss;
     }
 

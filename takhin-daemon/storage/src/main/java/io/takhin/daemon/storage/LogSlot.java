@@ -2,9 +2,14 @@ package io.takhin.daemon.storage;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.LogClaims.Basis;
+import io.takhin.daemon.core.replica.LogClaims.Claim;
+import io.takhin.daemon.core.replica.LogFate;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.LogSummary;
+import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.LogOpener;
@@ -12,7 +17,7 @@ import io.takhin.daemon.storage.log.Manifest;
 import io.takhin.daemon.storage.repair.ValidPrefix;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
-import java.util.Objects;
+import java.nio.file.Files;
 import java.util.Optional;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * The life cycle of one partition's log:
  *
  * <pre>
- * resting → open     on demand; its files must then have the offsets that it rested with
+ * resting → open     on demand; its files must then have the owner and the offsets that it rested with
  * open → resting     when {@link OpenLogs} decides so; only this object and a {@link LogSummary} in the table remain
  * resting → broken   it could not be opened because of damage; each use tries again
  * any → removed      its files are deleted, or the store is closed
@@ -46,14 +51,29 @@ final class LogSlot implements OpenLogs.Owner {
     /** The log's offsets while it is not open. They are set before {@link #open} is cleared. */
     private volatile OffsetRange offsets;
 
+    /** The log's owner while it is not open, set like {@link #offsets}. */
+    private volatile LogOwner owner;
+
     /** Why the log is broken. */
-    private volatile @Nullable String problem;
+    private volatile @Nullable DamagedLogException problem;
 
     private volatile long usedNanos;
     private volatile boolean removed;
 
-    /** Whether a repair is using the files, so that the log must not be opened. */
-    private boolean rebuilding;
+    /** Whether a repair or a recovery is using the files, so that only {@link #reopen} may open the log. */
+    private volatile boolean rebuilding;
+
+    private Content content;
+
+    /** What is known about the log's directory. */
+    private enum Content {
+        /** It may have the files of an earlier replica, which no snapshot names. */
+        UNKNOWN,
+        /** It does not exist. */
+        NONE,
+        /** It has this log. */
+        STORED
+    }
 
     private int operations;
 
@@ -69,12 +89,14 @@ final class LogSlot implements OpenLogs.Owner {
         T on(LogFiles files, Optional<Manifest> manifest) throws IOException;
     }
 
-    /** A resting log that should have these offsets. */
-    LogSlot(StoreParts store, TopicState topic, PartitionId id, OffsetRange offsets) {
+    /** A resting log that should have this owner and these offsets. */
+    LogSlot(StoreParts store, TopicState topic, PartitionId id, LogOwner owner, OffsetRange offsets) {
         this.store = store;
         this.topic = topic;
         this.id = id;
+        this.owner = owner;
         this.offsets = offsets;
+        this.content = offsets.endOffset() > 0 ? Content.STORED : Content.UNKNOWN;
     }
 
     StoreParts store() {
@@ -118,6 +140,11 @@ final class LogSlot implements OpenLogs.Owner {
         return log == null ? offsets : log.manifest().offsets();
     }
 
+    LogOwner owner() {
+        var log = open;
+        return log == null ? owner : log.manifest().owner();
+    }
+
     long highWatermark() {
         var log = open;
         return log == null ? offsets.endOffset() : log.view().highWatermark();
@@ -129,13 +156,15 @@ final class LogSlot implements OpenLogs.Owner {
 
     /** Whether the log is closed and has no known damage. */
     boolean rests() {
-        return open == null && problem == null;
+        return open == null && problem == null && !rebuilding;
     }
 
     /** The first known damage. */
     Optional<String> damage() {
         var log = open;
-        return log == null ? Optional.ofNullable(problem) : log.files().damage();
+        return log == null
+                ? Optional.ofNullable(problem).map(Throwable::getMessage)
+                : log.files().damage();
     }
 
     /** The summary of a resting log. A stored summary with unexpected offsets is outdated and ignored. */
@@ -176,64 +205,143 @@ final class LogSlot implements OpenLogs.Owner {
     }
 
     private synchronized Log acquire() throws IOException {
+        if (open == null && rebuilding) {
+            throw problem == null ? new ClosedChannelException() : problem;
+        }
+        if (open == null && (content == Content.STORED || problem != null || removed)) {
+            resume(false);
+        }
         var log = open;
         if (log == null) {
-            if (rebuilding) {
-                throw new DamagedLogException(Objects.requireNonNull(problem));
-            }
-            log = isUnused() ? opened(store.opener().create(store.files(topic, id), this::config)) : load(End.EXACT);
+            log = opened(store.fates().create(store.files(topic, id), this::config, owner));
         }
         operations++;
         return log;
     }
 
-    /** Removes the files of an earlier replica now, instead of at the first append. */
-    synchronized void discardIfUnused() throws IOException {
-        if (isUnused()) {
-            var _ = store.files(topic, id).remove(0);
+    /**
+     * See {@link ReplicaStore#settle(TopicState, PartitionId, Claim)}. Opens the log only if its files have to change.
+     */
+    LogFate settle(Claim claim) throws IOException {
+        var known = settleResting(claim);
+        if (known != null) {
+            return known;
+        }
+        store.open().makeRoom();
+        synchronized (this) {
+            if (content == Content.UNKNOWN && rests()) {
+                return load(claim);
+            }
+        }
+        return use(log -> store.fates().settle(log, claim));
+    }
+
+    private synchronized @Nullable LogFate settleResting(Claim claim) {
+        if (content == Content.UNKNOWN && !Files.exists(store.files(topic, id).directory())) {
+            content = Content.NONE;
+        }
+        if (!rests() || content == Content.UNKNOWN) {
+            return null;
+        }
+        var fate = store.fates().decide(id, owner, offsets.endOffset(), claim);
+        // The snapshots of an earlier generation need a manifest that explains why their records are not here.
+        boolean needsManifest =
+                fate.finding() == LogFate.Finding.SUPERSEDED && claim.offsets().endOffset() > 0;
+        if (content == Content.NONE && !fate.isDamage() && !needsManifest) {
+            owner = fate.owner();
+            return fate;
+        }
+        boolean isUnchanged = fate.action() == LogFate.Action.RETAIN
+                || (fate.action() == LogFate.Action.SERVE && claim.offsets().startOffset() <= offsets.startOffset());
+        return content == Content.STORED && isUnchanged && fate.owner().equals(owner) ? fate : null;
+    }
+
+    /**
+     * Opens a log that should be as it was closed, or at the start as the node's snapshots or synced offsets describe
+     * it.
+     */
+    private void resume(boolean isStart) throws IOException {
+        var expected = offsets;
+        if (store.keepsTails().getAsBoolean()) {
+            loadWithTail(isStart);
+        } else if (load(new Claim(owner, expected, Basis.SYNCED)).action() == LogFate.Action.COPY && !isStart) {
+            // Only a start can find a copy that was interrupted.
+            var found = ifOpen().map(Log::manifest).orElse(Manifest.EMPTY);
+            close();
+            offsets = expected;
+            rebuilding = true;
+            throw broken(FateExecutor.shortened(store.files(topic, id), found, expected.endOffset()));
         }
     }
 
-    private boolean isUnused() {
-        return rests() && offsets.endOffset() == 0 && !removed;
+    private LogFate load(Claim claim) throws IOException {
+        requirePresent();
+        try {
+            var settled = store.fates().open(store.files(topic, id), this::config, claim, content == Content.UNKNOWN);
+            rebuilding = false;
+            problem = null;
+            owner = settled.fate().owner();
+            var log = settled.log();
+            if (log == null) {
+                content = Content.NONE;
+                offsets = OffsetRange.EMPTY;
+            } else {
+                opened(log);
+            }
+            return settled.fate();
+        } catch (DamagedLogException e) {
+            if (content != Content.STORED) {
+                owner = claim.owner();
+            }
+            throw broken(e);
+        }
     }
 
-    /** How the end offset found on disk may differ from the expected end offset. */
-    enum End {
-        /** The end offsets must match. A replica drops later records, since it gets them from its Raft log again. */
-        EXACT,
-        /** The log may be longer. */
-        AT_LEAST,
-        /** Any end offset is accepted; the caller aligns the log. */
-        ANY
+    /** Opens the log of a standalone node, which has no other copy of the batches after its manifest. */
+    private void loadWithTail(boolean isStart) throws IOException {
+        requirePresent();
+        var files = store.files(topic, id);
+        try {
+            var stored = files.manifest().read();
+            var named = stored.orElse(Manifest.EMPTY.with(owner));
+            if (named.owner().cluster() != owner.cluster()) {
+                throw new FateExecutor.ForeignLogException(files, named.owner(), owner);
+            }
+            var found = store.synced()
+                    .get(id)
+                    .tail()
+                    .follow(files, named, store.time().milliseconds());
+            if (found.endOffset() < offsets.endOffset()) {
+                throw FateExecutor.shortened(files, found, offsets.endOffset());
+            }
+            if (found.endOffset() > offsets.endOffset() && !isStart) {
+                throw new DamagedLogException(
+                        files.directory() + " has more records than when the node started; restart it");
+            }
+            var log = store.fates().opener().open(files, this::config, stored, found, offsets.endOffset(), true);
+            log.trimTo(Math.min(offsets.startOffset(), found.endOffset()));
+            opened(log);
+        } catch (DamagedLogException e) {
+            problem = e;
+            if (isStart) {
+                includeUnflushed();
+            }
+            throw broken(e);
+        }
     }
 
-    private Log load(End end) throws IOException {
+    private void requirePresent() throws IOException {
         if (removed) {
             throw new ClosedChannelException();
         }
-        var tail = store.keepsTails().getAsBoolean() ? store.synced().get(id).tail() : null;
-        try {
-            var log = store.opener()
-                    .open(store.files(topic, id), this::config, offsets.endOffset(), end == End.ANY, tail);
-            if (end == End.EXACT) {
-                if (tail != null && log.manifest().endOffset() > offsets.endOffset()) {
-                    throw new DamagedLogException(
-                            log.files().directory() + " has more records than when the node started; restart it");
-                }
-                log.revertTo(offsets.endOffset());
-            }
-            log.trimTo(Math.min(offsets.startOffset(), log.manifest().endOffset()));
-            return opened(log);
-        } catch (DamagedLogException e) {
-            if (end == End.AT_LEAST) {
-                includeUnflushed();
-            }
-            problem = e.getMessage();
-            store.table().remove(id);
-            store.damage().report(id, e);
-            throw e;
-        }
+    }
+
+    private DamagedLogException broken(DamagedLogException damage) {
+        problem = damage;
+        content = Content.STORED;
+        store.table().remove(id);
+        store.damage().report(id, damage);
+        return damage;
     }
 
     /**
@@ -263,6 +371,7 @@ final class LogSlot implements OpenLogs.Owner {
         usedNanos = store.time().nanoseconds();
         open = log;
         problem = null;
+        content = Content.STORED;
         store.open().add(log, this);
         store.table().remove(id);
         return log;
@@ -272,26 +381,25 @@ final class LogSlot implements OpenLogs.Owner {
      * Compares a log that is not open with its manifest and the sizes of its files, and renews its summary. Opens the
      * log if they differ, which reports any damage, or if the log may need compaction.
      */
-    void check(End end) throws IOException {
-        if (!settle(end)) {
+    void check(boolean isStart) throws IOException {
+        if (!mayRest(isStart)) {
             store.open().makeRoom();
             synchronized (this) {
                 if (open == null && !rebuilding) {
-                    var _ = load(end);
+                    resume(isStart);
                 }
             }
         }
     }
 
-    private synchronized boolean settle(End end) {
-        if (open != null
-                || removed
-                || rebuilding
-                || (end == End.EXACT && offsets.endOffset() == 0 && problem == null)) {
+    private synchronized boolean mayRest(boolean isStart) {
+        boolean mayHaveTail = isStart && store.keepsTails().getAsBoolean();
+        if (open != null || removed || rebuilding || (!mayHaveTail && offsets.endOffset() == 0 && problem == null)) {
             return true;
         }
-        var manifest = LogOpener.settled(store.files(topic, id))
+        var manifest = LogOpener.exact(store.files(topic, id))
                 .filter(found -> problem == null && found.offsets().equals(offsets))
+                .filter(found -> found.endOffset() == 0 || found.owner().equals(owner))
                 .filter(found -> !(found.hasDirtySegments() && config().compact));
         manifest.filter(found -> !summary().equals(Optional.of(found.summary())))
                 .ifPresent(this::summarize);
@@ -322,7 +430,7 @@ final class LogSlot implements OpenLogs.Owner {
                     && damage().isEmpty()
                     // A log that lacks records stays open if reopening it would discard files that a salvage needs.
                     && (log.manifest().endOffset() >= offsets.endOffset()
-                            || LogOpener.settled(log.files()).isPresent())
+                            || LogOpener.exact(log.files()).isPresent())
                     && log.view().highWatermark() == log.manifest().endOffset()) {
                 summarize(log.manifest());
                 close();
@@ -337,50 +445,58 @@ final class LogSlot implements OpenLogs.Owner {
         if (log != null) {
             log.close();
             offsets = log.manifest().offsets();
+            owner = owner.equals(log.manifest().owner())
+                    ? owner
+                    : log.manifest().owner();
             open = null;
             config = null;
             store.open().remove(log);
         }
     }
 
-    /** Opens the log again from its files, after it has committed what it can. */
-    void reopen(OffsetRange expected, End end) throws IOException {
+    /** Settles the log as it is on disk, after it has committed what it can. After a failure it stays closed. */
+    LogFate reopen(Claim claim) throws IOException {
+        // A log without files is not opened, so nothing else would notice an unusable config.
+        var _ = store.rules().logConfig(topic.configs());
         store.open().makeRoom();
         var _ = store.open()
                 .commit(ifOpen().filter(log -> log.files().damage().isEmpty()).stream()
                         .toList());
         synchronized (this) {
-            if (isUnused()) {
-                // Files that an earlier replica on this node has left are discarded, as at a first use.
-                store.opener().create(store.files(topic, id), this::config).close();
-            }
             close();
-            rebuilding = false;
-            offsets = expected;
-            var _ = load(end);
+            rebuilding = true;
+            if (content == Content.STORED) {
+                offsets = claim.offsets();
+            }
+            return load(claim);
         }
     }
 
-    /** Runs an operation that only reads the files. */
+    /** Runs an operation that only reads the files. The files of another history count as absent. */
     <T> T examine(FileOperation<T> operation) throws IOException {
         var files = store.files(topic, id);
-        return operation.on(files, manifest(files, open));
+        return problem instanceof FateExecutor.ForeignLogException
+                ? operation.on(store.files(id, files.directory().resolve("none")), Optional.empty())
+                : operation.on(files, manifest(files, open));
     }
 
     /** Closes the log, and runs an operation that replaces its files. The log stays closed until {@link #reopen}. */
     <T> T rebuild(FileOperation<T> operation) throws IOException {
+        var files = store.files(topic, id);
         Log last;
         synchronized (this) {
-            if (removed) {
-                throw new ClosedChannelException();
+            requirePresent();
+            if (problem instanceof FateExecutor.ForeignLogException) {
+                store.fates().removeDamaged(files, true);
             }
             last = open;
-            problem = damage().orElse("the log of " + topic.name() + "-" + id.partition() + " is being repaired");
+            problem = new DamagedLogException(
+                    damage().orElse("the log of " + topic.name() + "-" + id.partition() + " is being repaired"));
             rebuilding = true;
+            content = Content.STORED;
             close();
             store.table().remove(id);
         }
-        var files = store.files(topic, id);
         return operation.on(files, manifest(files, last));
     }
 

@@ -7,7 +7,6 @@ import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.digest.LogHasher;
 import io.takhin.daemon.storage.log.LogFiles;
-import io.takhin.daemon.storage.log.LogOpener;
 import io.takhin.daemon.storage.log.Tail;
 import io.takhin.daemon.storage.log.Trash;
 import io.takhin.daemon.storage.validate.AppendValidator;
@@ -25,7 +24,7 @@ record StoreParts(
         KafkaTopicConfigRules rules,
         AppendValidator validator,
         PartitionTable table,
-        LogOpener opener,
+        FateExecutor fates,
         OpenLogs open,
         SyncedOffsets synced,
         Trash trash,
@@ -41,10 +40,11 @@ record StoreParts(
 
     /** A new handle of a partition's files. */
     LogFiles files(TopicState topic, PartitionId id) {
-        return new LogFiles(
-                id,
-                directory(topic).resolve(topic.name() + "-" + id.partition()),
-                trash,
-                found -> damage.report(id, found));
+        return files(id, directory(topic).resolve(topic.name() + "-" + id.partition()));
+    }
+
+    /** A new handle of a partition's files in a directory. */
+    LogFiles files(PartitionId id, Path directory) {
+        return new LogFiles(id, directory, trash, found -> damage.report(id, found));
     }
 }

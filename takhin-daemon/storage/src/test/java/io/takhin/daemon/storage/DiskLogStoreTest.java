@@ -110,7 +110,7 @@ class DiskLogStoreTest {
     }
 
     @Test
-    void removesLogsOfUnknownTopicsAtStart() throws Exception {
+    void keepsAndReportsTheLogsOfUnknownTopicsUntilTheyAreAcknowledged() throws Exception {
         try (var store = new TestStore(temporary.resolve("logs"))) {
             // Given
             var kept = store.create("kept", 1, Map.of());
@@ -124,6 +124,13 @@ class DiskLogStoreTest {
 
             // Then
             assertEquals(Set.of(kept.partition(0)), store.store().partitions());
+            assertTrue(store.store()
+                    .orphans()
+                    .orElseThrow()
+                    .startsWith(store.directory(gone).getParent() + " has records"));
+            assertTrue(Files.exists(store.directory(gone)));
+            assertEquals(1, store.store().acknowledgeOrphans());
+            assertEquals(Optional.empty(), store.store().orphans());
             assertFalse(Files.exists(store.directory(gone)));
         }
     }

@@ -48,7 +48,7 @@ class ExtremeTopicConfigsTest {
 
         // When
         try (var store = new DiskLogStore(StorageOptions.in(directory), rules)) {
-            store.open(List.of(), (_, _) -> {});
+            store.open("test", List.of(), (_, _) -> {});
             for (var name : LogConfig.configKeys().keySet()) {
                 for (var value : VALUES) {
                     var configs = Map.of(name, value);

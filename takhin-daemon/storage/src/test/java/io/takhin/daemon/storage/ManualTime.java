@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
 /** A clock that tests advance. */
-public final class ManualTime implements Time {
+public class ManualTime implements Time {
 
     private final AtomicLong nowMs = new AtomicLong(1_700_000_000_000L);
 

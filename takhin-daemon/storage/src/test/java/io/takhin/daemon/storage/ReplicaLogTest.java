@@ -99,7 +99,7 @@ class ReplicaLogTest {
         try (var store = new DiskLogStore(
                 StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of("max.message.bytes", "100")))) {
             // Given
-            store.open(List.of(), (_, _) -> {});
+            store.open("test", List.of(), (_, _) -> {});
             store.create(TOPIC);
             var value = "x".repeat(5000);
 
@@ -305,7 +305,7 @@ class ReplicaLogTest {
                 _ -> 10_000,
                 time,
                 TestStore.withoutPeriodicTasks())) {
-            store.open(List.of(), (_, _) -> {});
+            store.open("test", List.of(), (_, _) -> {});
             store.create(TOPIC);
             var marker = new EndTransactionMarker(ControlRecordType.COMMIT, 0);
             log(store)
@@ -352,7 +352,7 @@ class ReplicaLogTest {
 
     private static DiskLogStore open(Path directory, List<TopicState> topics) throws IOException {
         var store = new DiskLogStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()));
-        store.open(topics, (_, _) -> {});
+        store.open("test", topics, (_, _) -> {});
         return store;
     }
 

@@ -9,7 +9,10 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.LogClaims;
+import io.takhin.daemon.core.replica.LogFate;
 import io.takhin.daemon.core.replica.OffsetRange;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.Isolation;
@@ -72,7 +75,7 @@ class StartAtSnapshotTest {
     @BeforeEach
     void killAStoreThatHasFlushedEverything() throws IOException {
         try (var store = open(directory, Map.of())) {
-            assertEquals(Map.of(), store.place(TOPIC, List.of(PARTITION)));
+            var _ = store.settle(TOPIC, PARTITION, Claims.replicated(OffsetRange.EMPTY));
             states.put(0L, describe(log(store)));
             for (int round = 0; round < ROUNDS; round++) {
                 // The timestamps of some batches are lower than those before.
@@ -129,17 +132,16 @@ class StartAtSnapshotTest {
     }
 
     @Test
-    void aLogThatNoSnapshotNamesIsNotTakenForDamagedWhenItIsCopiedAgain() throws IOException {
+    void aLogThatNoSnapshotNamesIsContinuedByItsNextClaim() throws IOException {
         // Given: the partition came to this node after the snapshot, which has only its topic
-        try (var store = open(copy("unnamed"), Map.of(TOPIC.partition(1), 0L))) {
-
-            assertEquals(Map.of(), store.place(TOPIC, List.of(PARTITION)));
-
+        long end = states.higherKey(0L);
+        try (var store = open(copy("unnamed"), Map.of())) {
             // When
-            var log = store.reopen(TOPIC, PARTITION, OffsetRange.EMPTY);
+            var fate = store.settle(TOPIC, PARTITION, Claims.replicated(new OffsetRange(0, end)));
 
             // Then
-            assertEquals(0, log.endOffset());
+            assertEquals(LogFate.Action.TRUNCATE, fate.action());
+            assertEquals(states.get(end), describe(log(store)));
         }
     }
 
@@ -175,9 +177,11 @@ class StartAtSnapshotTest {
 
         // When
         try (var store = store(copy)) {
-            store.keepTruncated(true);
+            store.follow(_ -> RecoveryNeed.KEPT);
             assertEquals(
-                    Map.of(), store.openAll(List.of(TOPIC), Map.of(PARTITION, new OffsetRange(0, end)), (_, _) -> {}));
+                    Map.of(),
+                    store.openAll(
+                            List.of(TOPIC), Map.of(PARTITION, Claims.synced(new OffsetRange(0, end))), (_, _) -> {}));
             log(store).revertTo(end);
         }
 
@@ -246,11 +250,14 @@ class StartAtSnapshotTest {
         // When
         try (var store = store(killed.resolve("again"))) {
             var offsets = new OffsetRange(0, end);
-            var failures = store.openAll(List.of(TOPIC), Map.of(PARTITION, offsets), (_, _) -> {});
+            var failures = store.openAll(List.of(TOPIC), Map.of(PARTITION, Claims.synced(offsets)), (_, _) -> {});
 
             // Then
             assertInstanceOf(DamagedLogException.class, failures.get(PARTITION));
-            assertEquals(states.higherEntry(0L).getValue(), describe(store.reopen(TOPIC, PARTITION, offsets)));
+            assertEquals(
+                    LogFate.Action.COPY,
+                    store.reopen(TOPIC, PARTITION, Claims.replicated(offsets)).action());
+            assertEquals(states.higherEntry(0L).getValue(), describe(log(store)));
         }
     }
 
@@ -264,7 +271,7 @@ class StartAtSnapshotTest {
         var live = killed.resolve("compacted");
         batches.clear();
         try (var store = open(live, Map.of())) {
-            store.place(compacted, List.of(PARTITION));
+            var _ = store.settle(compacted, PARTITION, Claims.replicated(OffsetRange.EMPTY));
             for (int n = 0; n < 40; n++) {
                 append(store, 1, TestStore.keyed(TIME_MS + n, n < 20 || n >= 30 ? "key" : "other", "v" + n));
             }
@@ -339,9 +346,12 @@ class StartAtSnapshotTest {
 
     private static DiskLogStore open(Path directory, Map<PartitionId, Long> endOffsets) throws IOException {
         var store = store(directory);
-        var offsets = new HashMap<PartitionId, OffsetRange>();
-        endOffsets.forEach((id, end) -> offsets.put(id, new OffsetRange(0, end)));
+        var offsets = new HashMap<PartitionId, LogClaims.Claim>();
+        endOffsets.forEach((id, end) -> offsets.put(id, Claims.synced(new OffsetRange(0, end))));
         assertEquals(Map.of(), store.openAll(List.of(TOPIC), offsets, (_, _) -> {}));
+        for (var claim : offsets.entrySet()) {
+            var _ = store.settle(TOPIC, claim.getKey(), claim.getValue());
+        }
         return store;
     }
 

@@ -79,7 +79,7 @@ public final class TestStore implements AutoCloseable {
                 offsetsFile(),
                 usual.memory());
         var opened = new DiskLogStore(options, rules, table, _ -> openMax, time, withoutPeriodicTasks());
-        opened.open(topics, (done, total) -> {});
+        opened.open("test", topics, (done, total) -> {});
         return opened;
     }
 

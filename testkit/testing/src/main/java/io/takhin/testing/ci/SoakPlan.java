@@ -47,6 +47,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("ForgottenHandoversTest", "seeds=30"),
             simulation("NewTopicsTest", "seeds=50"),
             simulation("LastCopiesTest", "seeds=20"),
+            simulation("LogOwnershipTest", "seeds=5000"),
             simulation("WrongClocksTest", "seeds=10"),
             run("ClusterFaultsIT#loses*", "duration=PT3M"),
             run("GrowAndShrinkIT"),

@@ -10,7 +10,6 @@ import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.app.settings.DataGroups;
 import io.takhin.daemon.app.settings.LogOptions;
 import io.takhin.daemon.cluster.apply.InitialSnapshots;
-import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.recover.InitialRaftLogs;
@@ -100,10 +99,10 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
         var store = new DiskLogStore(
                 StorageOptions.in(data.resolve("logs")).standalone(StandaloneFiles.syncedOffsets(data)), rules);
         try (store) {
-            store.open(image.topics(), (_, _) -> {});
+            store.open(image.clusterId(), image.topics(), (_, _) -> {});
             var producers = recover(store);
             reached.accept(Step.LOGS_RECOVERED);
-            InitialSnapshots.write(data, ids, TERM, image, new Replicas(store), producers);
+            InitialSnapshots.write(data, ids, TERM, image, store, producers);
             reached.accept(Step.SNAPSHOTS_WRITTEN);
         }
         InitialRaftLogs.write(data, ids, id, address, TERM);

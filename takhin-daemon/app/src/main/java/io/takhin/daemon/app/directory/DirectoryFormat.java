@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 public final class DirectoryFormat {
 
     /** The only format that this build reads. Raise it with every change that has no migration and no feature level. */
-    static final int VERSION = 11;
+    static final int VERSION = 12;
 
     static final String FILE = "format.json";
 

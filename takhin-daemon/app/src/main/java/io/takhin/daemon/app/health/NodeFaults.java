@@ -2,6 +2,9 @@ package io.takhin.daemon.app.health;
 
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.FileErrors;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.file.FreeSpace;
@@ -61,6 +64,7 @@ public final class NodeFaults implements FaultHandler {
     private volatile Supplier<Map<PartitionId, String>> damage = Map::of;
     private volatile Supplier<Optional<String>> lostLogs = Optional::empty;
     private volatile Predicate<TopicId> topicExists = _ -> true;
+    private volatile @Nullable DiskLogStore store;
     private volatile @Nullable Limits limits;
     private final CompletableFuture<End> end = new CompletableFuture<>();
 
@@ -179,6 +183,8 @@ public final class NodeFaults implements FaultHandler {
         compaction = logs::compactionProblems;
         damage = logs::damages;
         lostLogs = logs::lostDirectory;
+        store = logs;
+        watch(Problem.ORPHANED_RECORDS, logs::orphans);
     }
 
     /** Sets the source of warnings about long-lived state on the heap, for the health report. */
@@ -213,11 +219,11 @@ public final class NodeFaults implements FaultHandler {
     }
 
     /**
-     * Acknowledges skipped entries and repaired replicas, and deletes unreadable records of coordinators if requested.
-     * Returns the number of acknowledged problems plus the number of deleted records.
+     * Acknowledges skipped entries, repaired replicas and records without a topic, and deletes unreadable records of
+     * coordinators if requested. Returns the number of acknowledged problems plus the number of deleted records.
      */
     public int acknowledge(boolean deleteUnreadable) {
-        int records = deleteUnreadable ? deletion.getAsInt() : 0;
+        int records = (deleteUnreadable ? deletion.getAsInt() : 0) + acknowledgeOrphans();
         synchronized (this) {
             int count = skipped.count + repaired.count + raftDamage.size() + losses.size();
             losses.clear();
@@ -229,6 +235,16 @@ public final class NodeFaults implements FaultHandler {
             skipped = Skipped.NONE;
             repaired = Skipped.NONE;
             return count + records;
+        }
+    }
+
+    private int acknowledgeOrphans() {
+        var logs = store;
+        try {
+            return logs == null ? 0 : logs.acknowledgeOrphans();
+        } catch (IOException e) {
+            throw TakhinException.of(
+                    ErrorCode.STORAGE, "can't move records without a topic to the trash: " + FileErrors.describe(e), e);
         }
     }
 

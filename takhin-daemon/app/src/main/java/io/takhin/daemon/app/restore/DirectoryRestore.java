@@ -16,7 +16,6 @@ import io.takhin.daemon.app.directory.RaftVolume;
 import io.takhin.daemon.app.logging.DaemonLog;
 import io.takhin.daemon.app.settings.DataGroups;
 import io.takhin.daemon.cluster.apply.InitialSnapshots;
-import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.recover.InitialRaftLogs;
@@ -138,10 +137,10 @@ public final class DirectoryRestore {
         requireEmpty(path);
         DaemonLog.hold();
         try (var directory = DataDirectory.take(path)) {
-            UnfinishedRestore.begin(directory.path(), input);
+            var cluster = UnfinishedRestore.begin(directory.path(), input);
             directory.linkRaftLog(node.raftDir());
             try {
-                return fill(directory.path(), node, input, observer, progress);
+                return fill(directory.path(), cluster, node, input, observer, progress);
             } catch (TakhinException e) {
                 if (e.error().code() == ErrorCode.BAD_DATA) {
                     empty(directory.path());
@@ -199,23 +198,27 @@ public final class DirectoryRestore {
     }
 
     private static Restored fill(
-            Path directory, Node node, BackupInput input, Consumer<BackupInput.Batches> observer, LongConsumer progress)
+            Path directory,
+            String cluster,
+            Node node,
+            BackupInput input,
+            Consumer<BackupInput.Batches> observer,
+            LongConsumer progress)
             throws IOException {
-        var cluster = new IdSource().draw().toString();
         var ids = new RaftGroupIds(cluster, node.dataGroups());
         var saved = input.point().metadata();
         var image = metadata(
                 cluster, node, saved, RestoredSecurity.install(directory, new NodeName(cluster, node.id()), saved));
         long bytes;
         try (var store = logs(directory)) {
-            store.open(image.topics(), (_, _) -> {});
-            var replicas = new Replicas(store);
-            var records = new RestoredRecords(input, image, replicas, store);
+            store.open(cluster, image.topics(), (_, _) -> {});
+
+            var records = new RestoredRecords(input, image, store);
             bytes = records.fill(observer, progress);
             image = image.with(List.of(new MetadataEvent.ProducerIdsAllocated(
                     records.nextProducerId(), MetadataMachine.PRODUCER_IDS_SKIPPED)));
             image = MetadataIndex.restoredAfter(image, records.term());
-            InitialSnapshots.write(directory, ids, records.term(), image, replicas, records.producers());
+            InitialSnapshots.write(directory, ids, records.term(), image, store, records.producers());
             InitialRaftLogs.write(directory, ids, node.id(), node.raft(), records.term());
         }
         NodeIdentity.onlyVoter(node.id(), cluster, node.dataGroups(), node.raft())

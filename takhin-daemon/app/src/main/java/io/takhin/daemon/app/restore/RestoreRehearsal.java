@@ -95,7 +95,7 @@ public final class RestoreRehearsal {
         require(Set.copyOf(restored.quotas()).equals(Set.copyOf(wanted.quotas())), "the quotas differ");
         require(restored.authorization() == wanted.authorization(), "the authorization differs");
         try (var store = DirectoryRestore.logs(directory)) {
-            store.open(image.topics(), (_, _) -> {});
+            store.open(image.clusterId(), image.topics(), (_, _) -> {});
             for (var topic : image.topicsByName()) {
                 for (var id : topic.partitions().toList()) {
                     compare(

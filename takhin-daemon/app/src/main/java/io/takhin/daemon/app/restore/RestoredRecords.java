@@ -4,9 +4,10 @@ import io.takhin.common.backup.BackupInput;
 import io.takhin.common.backup.StoredPartition;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
-import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.core.replica.LogClaims;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.replica.ProducerRebuild;
 import io.takhin.daemon.core.replica.Producers;
@@ -30,7 +31,7 @@ final class RestoredRecords {
 
     private final BackupInput input;
     private final MetadataImage image;
-    private final Replicas replicas;
+
     private final DiskLogStore store;
     private final RestoredTransactions transactions = new RestoredTransactions();
     private final long nowMs = System.currentTimeMillis();
@@ -43,10 +44,10 @@ final class RestoredRecords {
      *
      * @param image the metadata of the new cluster
      */
-    RestoredRecords(BackupInput input, MetadataImage image, Replicas replicas, DiskLogStore store) {
+    RestoredRecords(BackupInput input, MetadataImage image, DiskLogStore store) {
         this.input = input;
         this.image = image;
-        this.replicas = replicas;
+
         this.store = store;
         this.term = input.point().facts().term();
         this.nextProducerId = input.point().facts().nextProducerId();
@@ -83,11 +84,11 @@ final class RestoredRecords {
             progress.accept(bytes);
             observer.accept(read.get());
             transactions.add(read.get().topic(), read.get().partition().partition(), batches);
-            append(replicas.log(read.get().partition()), read.get().start(), batches);
+            append(log(read.get().partition()), read.get().start(), batches);
         }
         for (var topic : image.topics()) {
             for (var id : topic.partitions().toList()) {
-                finish(replicas.log(id), input.point().partition(id));
+                finish(log(id), input.point().partition(id));
             }
         }
         transactions.end(this::appendNew, nowMs);
@@ -107,11 +108,17 @@ final class RestoredRecords {
     private void resume() throws IOException {
         for (var topic : image.topics()) {
             for (var id : topic.partitions().toList()) {
-                if (replicas.log(id).damage().isPresent()) {
+                if (log(id).damage().isPresent()) {
                     store.empty(topic, id);
-                    var _ = store.reopen(topic, id, OffsetRange.EMPTY);
+                    var _ = store.reopen(
+                            topic,
+                            id,
+                            new LogClaims.Claim(
+                                    LogOwner.of(image.clusterId(), topic, id.partition(), 0),
+                                    OffsetRange.EMPTY,
+                                    LogClaims.Basis.SYNCED));
                 }
-                replicas.log(id).revertTo(input.point().partition(id).end());
+                log(id).revertTo(input.point().partition(id).end());
             }
         }
     }
@@ -161,10 +168,14 @@ final class RestoredRecords {
 
     /** Appends a batch that the saved cluster did not have. */
     private void appendNew(String topic, int partition, ByteBuffer batch) throws IOException {
-        var log = replicas.log(image.topic(topic).orElseThrow().partition(partition));
+        var log = log(image.topic(topic).orElseThrow().partition(partition));
         var header = BatchHeader.readAll(batch).getFirst();
         header.stamp(batch, log.endOffset(), (int) term);
         remember(log.id(), header, batch);
         log.appendCommitted(batch);
+    }
+
+    private ReplicaLog log(PartitionId id) {
+        return store.replica(id).orElseThrow();
     }
 }

@@ -8,6 +8,7 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.common.file.StateFile;
 import io.takhin.daemon.app.directory.RaftVolume;
 import io.takhin.daemon.cluster.node.NodeIdentity;
+import io.takhin.daemon.port.IdSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param manifest the key of the manifest that is restored
  * @param timeMs its time, in ms since the epoch
  * @param skipsDamage whether records may have been left out
+ * @param clusterId the id of the new cluster, which the manifests of its logs name
  */
-public record UnfinishedRestore(@Nullable String manifest, long timeMs, boolean skipsDamage) {
+public record UnfinishedRestore(@Nullable String manifest, long timeMs, boolean skipsDamage, String clusterId) {
 
     private static final String FILE = "restore.json";
 
@@ -33,11 +35,12 @@ public record UnfinishedRestore(@Nullable String manifest, long timeMs, boolean 
     /**
      * Marks an empty directory. If it is already marked, checks that it is for the same restore point and deletes all
      * files of the interrupted run except the logs. Logs that may lack records are deleted too, because this run would
-     * not notice that.
+     * not notice that. Returns the id of the new cluster.
      *
      * @throws TakhinException with REFUSED if another restore point was being restored
      */
-    static void begin(Path directory, BackupInput input) throws IOException {
+    static String begin(Path directory, BackupInput input) throws IOException {
+        var cluster = new IdSource().draw().toString();
         var key = input.point().key();
         if (isIn(directory)) {
             var found = read(directory);
@@ -47,14 +50,16 @@ public record UnfinishedRestore(@Nullable String manifest, long timeMs, boolean 
                         .withHint("continue it with --to " + Instant.ofEpochMilli(found.timeMs)
                                 + ", or delete the directory");
             }
+            cluster = found.clusterId;
             DurableFiles.deleteTree(directory.resolve("snapshots"));
             RaftVolume.clear(directory);
             if (found.skipsDamage) {
                 DurableFiles.deleteTree(directory.resolve("logs"));
             }
         }
-        var mark = new UnfinishedRestore(key.key(), key.timeMs(), input.skipsDamage());
+        var mark = new UnfinishedRestore(key.key(), key.timeMs(), input.skipsDamage(), cluster);
         file(directory).write(mark);
+        return cluster;
     }
 
     /**

@@ -248,8 +248,7 @@ class DirectoryRestoreTest {
     void continuesAfterItsProcessCrashed() throws IOException {
         // Given
         restore(whole(7, 2, Records.batch("a", "b")).get());
-        new StateFile<>(directory.resolve("node.json"), NodeIdentity.class).delete();
-        UnfinishedRestore.file(directory).write(new UnfinishedRestore(key(7).key(), 7, false));
+        interrupt();
         var later = Records.batch("c");
         later.putLong(later.position(), 10);
         var whole = whole(7, 11, Records.batch("a", "b"), later);
@@ -291,8 +290,7 @@ class DirectoryRestoreTest {
                     Arrays.copyOf(
                             Files.readAllBytes(segment), batches.getFirst().remaining()));
         }
-        new StateFile<>(directory.resolve("node.json"), NodeIdentity.class).delete();
-        UnfinishedRestore.file(directory).write(new UnfinishedRestore(key(7).key(), 7, false));
+        interrupt();
         var input = whole(7, 11, batches.toArray(ByteBuffer[]::new)).get();
         var rehearsal = new RestoreRehearsal(input.point());
 
@@ -435,5 +433,12 @@ class DirectoryRestoreTest {
                 List.of());
         var reader = new BackupReader(store.store(), Catalog.read(store.store(), "c"), List.of(), Runnable::run);
         return () -> new BackupInput(reader, point, metadata.topics(), false);
+    }
+
+    /** Turns the restored directory into that of a run that has ended before its last step. */
+    private void interrupt() throws IOException {
+        var cluster = NodeIdentity.of(directory).orElseThrow().clusterId();
+        new StateFile<>(directory.resolve("node.json"), NodeIdentity.class).delete();
+        UnfinishedRestore.file(directory).write(new UnfinishedRestore(key(7).key(), 7, false, cluster));
     }
 }

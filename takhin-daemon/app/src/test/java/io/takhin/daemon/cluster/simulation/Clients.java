@@ -2,7 +2,6 @@ package io.takhin.daemon.cluster.simulation;
 
 import io.takhin.common.admin.cluster.ClusterRecover;
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.cluster.apply.SimulatedFile;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.Appended;
@@ -171,10 +170,7 @@ final class Clients {
                     var voters = cluster.configuration(cluster.dataGroup(group), machine -> !machine.isGone())
                             .orElse(RaftConfiguration.NONE);
                     long kept = cluster.machines(machine -> !machine.isGone() && voters.votes(machine.id())).stream()
-                            .mapToLong(machine -> machine.disk()
-                                    .file(partition)
-                                    .map(SimulatedFile::end)
-                                    .orElse(0L))
+                            .mapToLong(machine -> machine.disk().log(partition).end())
                             .min()
                             .orElse(0);
                     history.records.keySet().removeIf(offset -> offset >= kept);
@@ -213,8 +209,7 @@ final class Clients {
     private void checkReplica(PartitionId partition, long end, SimulatedMachine machine) {
         var found = new HashMap<Long, String>();
         int epoch = 0;
-        for (var stored :
-                machine.disk().file(partition).map(SimulatedFile::batches).orElse(List.of())) {
+        for (var stored : machine.disk().log(partition).batches()) {
             var batch = MemoryRecords.readableRecords(ByteBuffer.wrap(stored.bytes()))
                     .firstBatch();
             loop.check(

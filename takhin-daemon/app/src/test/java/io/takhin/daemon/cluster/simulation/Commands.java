@@ -12,7 +12,6 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.RaftBackend;
-import io.takhin.daemon.cluster.apply.SimulatedFile;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.ReplicaTarget;
@@ -322,8 +321,9 @@ final class Commands {
                 .ifPresent(topic -> {
                     long kept = cluster.members().stream()
                             .filter(member -> !member.isGone())
-                            .flatMap(member -> member.disk().file(topic.partition(end.partition())).stream())
-                            .mapToLong(SimulatedFile::end)
+                            .mapToLong(member -> member.disk()
+                                    .log(topic.partition(end.partition()))
+                                    .end())
                             .max()
                             .orElse(0);
                     loop.check(

@@ -94,9 +94,8 @@ class ForgottenHandoversTest {
     }
 
     private void checkNamed(PartitionId id, ClusterRecover.PartitionEnd end, List<SimulatedMachine> survivors) {
-        boolean hasRecords = survivors.stream()
-                .flatMap(machine -> machine.disk().file(id).stream())
-                .anyMatch(file -> file.end() > 0);
+        boolean hasRecords =
+                survivors.stream().anyMatch(machine -> machine.disk().log(id).end() > 0);
         loop.check(end.endOffset() > 0 || !hasRecords || !end.copies().isEmpty(), () -> "no copy is named: " + end);
     }
 

@@ -89,8 +89,8 @@ final class HealthObserver {
                         .map(voter -> cluster.machine(voter.id()))
                         .filter(machine ->
                                 machine.isActive() && cluster.network().connects(leader.id(), machine.id())))
-                .filter(machine -> machine.replica(group).isPresent()
-                        && machine.disk().file(partition).isPresent())
+                .filter(machine ->
+                        machine.replica(group).isPresent() && machine.disk().has(partition))
                 .filter(machine -> machine.backend().offlineReplicas().stream()
                         .noneMatch(offline -> offline.partition().equals(partition)))
                 .count();

@@ -72,8 +72,7 @@ class LaggingHandoversTest {
         cluster.outside().pass(Duration.ofSeconds(45));
         clients.checkReplicas(acknowledged);
         for (var partition : cluster.partitions()) {
-            var holders =
-                    cluster.machines(machine -> machine.disk().file(partition).isPresent());
+            var holders = cluster.machines(machine -> machine.disk().has(partition));
             loop.check(
                     holders.size() == 3,
                     () -> cluster.name(partition) + " has logs on "

@@ -2,8 +2,7 @@ package io.takhin.daemon.cluster.simulation;
 
 import io.takhin.common.admin.cluster.ClusterRecover;
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.cluster.apply.SimulatedFile;
-import io.takhin.daemon.cluster.apply.SimulatedTrash;
+import io.takhin.daemon.cluster.apply.StoredLog;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.testing.Seeds;
@@ -11,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,7 +40,7 @@ class LastCopiesTest {
     private SimulatedCluster cluster;
     private EventLoop loop;
     private Commands commands;
-    private final Map<SimulatedMachine, SimulatedTrash> trashes = new LinkedHashMap<>();
+    private final List<SimulatedMachine> remaining = new ArrayList<>();
 
     /** How far the clocks of the trashes advance in each tick. */
     private Duration aging = TICK;
@@ -53,14 +52,14 @@ class LastCopiesTest {
             loop = new EventLoop(seed, false);
             cluster = new SimulatedCluster(loop, directory.resolve("seed-" + seed), PlantedBug.NONE);
             commands = new Commands(cluster);
-            cluster.run(() -> live(directory.resolve("logs-" + seed)));
+            cluster.run(this::live);
             System.out.println("seed " + seed + ": " + cluster.counts());
         });
     }
 
-    private void live(Path logs) {
+    private void live() {
         // Given
-        var clients = form(logs);
+        var clients = form();
         move();
         if (loop.random().nextInt(3) == 0) {
             letANodeCatchUp();
@@ -68,6 +67,7 @@ class LastCopiesTest {
         var survivors = loseNodes();
         clients.noteLosses();
         var plan = commands.planRecovery(loop.any(survivors));
+        clients.accept(plan);
         var before = batches();
         var raftLogs = raftLogsOfLostGroups(plan);
         plan.groups().stream()
@@ -101,31 +101,23 @@ class LastCopiesTest {
         cluster.outside().pass(Duration.ofSeconds(15));
 
         // Then
-        trashes.forEach((machine, trash) -> loop.check(
+        remaining.forEach(machine -> loop.check(
                 machine.removedLogs().isEmpty()
                         && before.keySet().stream()
-                                .flatMap(trash::lines)
+                                .flatMap(machine.disk()::trashed)
                                 .findAny()
                                 .isEmpty(),
                 () -> "node " + machine.id() + " still has removed logs"));
     }
 
-    private Clients form(Path logs) {
+    private Clients form() {
         cluster.form(Collections.nCopies(loop.any(List.of(3, 3, 4, 5)), ""));
         aging = TICK;
-        trashes.clear();
-        for (var machine : cluster.machines(_ -> true)) {
-            trashes.put(machine, new SimulatedTrash(logs.resolve("node-" + machine.id())));
-            machine.disk().use(trashes.get(machine));
-        }
+        remaining.clear();
+        remaining.addAll(cluster.machines(_ -> true));
         cluster.outside()
-                .every(
-                        TICK,
-                        () -> trashes.forEach((machine, trash) -> {
-                            if (machine.isActive()) {
-                                trash.pass(aging);
-                            }
-                        }));
+                .every(TICK, () -> remaining.forEach(machine -> machine.disk().age(aging)));
+        cluster.watchDisks();
         cluster.outside().pass(Duration.ofSeconds(8));
         commands.createTopic(new NewTopic("orders", 4, 3, Map.of()));
         commands.createTopic(new NewTopic("clicks", 3, 1 + loop.random().nextInt(2), Map.of()));
@@ -157,8 +149,7 @@ class LastCopiesTest {
         machine.kill();
         cluster.outside().pass(Duration.ofSeconds(12));
         LongSupplier ends = () -> cluster.partitions().stream()
-                .flatMap(id -> machine.disk().file(id).stream())
-                .mapToLong(SimulatedFile::end)
+                .mapToLong(id -> machine.disk().log(id).end())
                 .sum();
         long before = ends.getAsLong();
         machine.start();
@@ -172,7 +163,7 @@ class LastCopiesTest {
         var members = new ArrayList<>(cluster.members());
         Collections.shuffle(members, loop.random());
         for (int left = 1 + loop.random().nextInt(members.size() - 1); left > 0; left--) {
-            trashes.remove(members.getLast());
+            remaining.remove(members.getLast());
             members.removeLast().destroy();
         }
         return members;
@@ -201,7 +192,7 @@ class LastCopiesTest {
     private List<SimulatedRaftLog> raftLogsOfLostGroups(ClusterRecover.Plan plan) {
         return plan.groups().stream()
                 .map(group -> cluster.dataGroup(RaftGroupIds.dataNumber(group.group())))
-                .flatMap(group -> trashes.keySet().stream().flatMap(machine -> machine.raftLog(group).stream()))
+                .flatMap(group -> remaining.stream().flatMap(machine -> machine.raftLog(group).stream()))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
@@ -211,13 +202,11 @@ class LastCopiesTest {
 
     /** The batches of a partition on all survivors. */
     private Set<String> batches(PartitionId id) {
-        var lines = new TreeSet<String>();
-        trashes.forEach((machine, trash) -> {
-            machine.disk()
-                    .file(id)
-                    .ifPresent(file -> file.batches().forEach(batch -> lines.add(SimulatedTrash.line(batch))));
-            trash.lines(id).forEach(lines::add);
-        });
-        return lines;
+        return remaining.stream()
+                .flatMap(machine -> Stream.concat(
+                        machine.disk().log(id).batches().stream(),
+                        machine.disk().trashed(id)))
+                .map(StoredLog.Batch::line)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

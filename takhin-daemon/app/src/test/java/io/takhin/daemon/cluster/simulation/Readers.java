@@ -2,7 +2,7 @@ package io.takhin.daemon.cluster.simulation;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
-import io.takhin.daemon.cluster.apply.SimulatedFile;
+import io.takhin.daemon.cluster.apply.StoredLog;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.kafka.group.StoredCommit;
 import io.takhin.daemon.port.log.PartitionReplicas;
@@ -25,7 +25,7 @@ import java.util.function.ObjIntConsumer;
 final class Readers {
 
     /** A position, with the batches that were read before it. */
-    private record Position(String reader, StoredCommit commit, List<SimulatedFile.Batch> read) {}
+    private record Position(String reader, StoredCommit commit, List<StoredLog.Batch> read) {}
 
     private final SimulatedCluster cluster;
     private final Map<PartitionId, List<Position>> positions = new LinkedHashMap<>();
@@ -68,9 +68,8 @@ final class Readers {
         taken.add(new Position("a share group", new StoredCommit(partition, offset, replicas.leaderEpoch()), read));
     }
 
-    private static List<SimulatedFile.Batch> batches(PartitionId partition, SimulatedMachine machine) {
-        return List.copyOf(
-                machine.disk().file(partition).map(SimulatedFile::batches).orElse(List.of()));
+    private static List<StoredLog.Batch> batches(PartitionId partition, SimulatedMachine machine) {
+        return machine.disk().log(partition).batches();
     }
 
     /** Checks all positions in existing partitions. Call it when the cluster is healthy. */
@@ -115,14 +114,11 @@ final class Readers {
                 .orElseThrow();
         long expected = log.stream()
                 .filter(batch -> position.read.stream().noneMatch(read -> Arrays.equals(read.bytes(), batch.bytes())))
-                .mapToLong(SimulatedFile.Batch::base)
+                .mapToLong(StoredLog.Batch::base)
                 .reduce(
                         Math.min(
                                 commit.offset(),
-                                leader.disk()
-                                        .file(commit.partition())
-                                        .orElseThrow()
-                                        .end()),
+                                leader.disk().log(commit.partition()).end()),
                         Math::min);
         cluster.count(expected < commit.offset() ? "lowered positions" : "kept positions");
         cluster.loop()

@@ -391,11 +391,7 @@ final class Scenario {
         var acknowledged = clients.acknowledgedEnds();
         pass(Duration.ofSeconds(1));
         if (cluster.bug() == PlantedBug.RECORDS_VANISH) {
-            cluster.members()
-                    .forEach(machine -> cluster.partitions()
-                            .forEach(partition -> machine.disk()
-                                    .file(partition)
-                                    .ifPresent(file -> file.batches().removeIf(batch -> batch.base() == 0))));
+            cluster.members().forEach(machine -> cluster.partitions().forEach(machine.disk()::destroyFirstBatch));
         }
         clients.checkReplicas(acknowledged);
         readers.check();

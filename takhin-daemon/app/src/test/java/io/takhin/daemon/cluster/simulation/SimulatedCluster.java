@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -315,10 +316,13 @@ final class SimulatedCluster {
                 .every(
                         Duration.ofMillis(50),
                         () -> machines(SimulatedMachine::isActive).forEach(machine -> {
-                            var damage = machine.disk().falseDamage();
+                            var damage = new ArrayList<>(machine.disk().falseDamage());
+                            damage.addAll(
+                                    machine.disk().falseDamage(machine.backend().offlineReplicas()));
                             loop.check(
                                     damage.isEmpty(),
-                                    () -> "a start of node " + machine.id() + " would report damage: " + damage);
+                                    () -> "a start of node " + machine.id() + " would report damage, or has: "
+                                            + damage);
                         }));
     }
 }

@@ -13,7 +13,6 @@ import io.takhin.daemon.cluster.admission.JoinListener;
 import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.apply.SimulatedDisk;
-import io.takhin.daemon.cluster.apply.SimulatedLogs;
 import io.takhin.daemon.cluster.node.NodeEnvironment;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.cluster.node.NodeThreads;
@@ -80,7 +79,6 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
 
     private boolean wasMember;
     private Duration skew = Duration.ZERO;
-    private @Nullable SimulatedLogs logs;
 
     /** The epoch in the ids of its Raft logs. */
     private RecoveryEpoch epoch = RecoveryEpoch.FIRST;
@@ -104,7 +102,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
         this.loop = cluster.loop();
         this.options = options;
         this.rack = rack;
-        this.disk = new SimulatedDisk(loop.random());
+        this.disk = new SimulatedDisk(options.clusterId(), loop.random());
     }
 
     int id() {
@@ -211,7 +209,10 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
             var started = new SimulatedProcess(loop, "node " + id());
             process = started;
             powered = true;
-            mount = disk.new Mount(() -> started.pass(loop.between(0, 5)));
+            mount = disk.new Mount(loop::nanoTime, () -> started.pass(loop.between(0, 5)), this::kill);
+            mount.offlineIf(partition -> backend == null
+                    || backend.offlineReplicas().stream()
+                            .anyMatch(offline -> offline.partition().equals(partition)));
             started.start(this::run);
         }
     }
@@ -233,7 +234,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
             throw new UncheckedIOException(e);
         }
         options = cluster.options(id(), Map.of(), options.dataGroups());
-        disk = new SimulatedDisk(loop.random());
+        disk = new SimulatedDisk(options.clusterId(), loop.random());
         raftLogs.clear();
         removedLogs.clear();
         epoch = RecoveryEpoch.FIRST;
@@ -263,6 +264,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
             kill();
             return;
         }
+        process.every(Duration.ofSeconds(1), mount::maintain);
         while (!backend.cluster().ready()) {
             process.pass(Duration.ofMillis(100));
         }
@@ -271,7 +273,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
     }
 
     boolean mayCompact(PartitionId partition) {
-        return logs.mayCompact(partition);
+        return mount.mayCompact(partition);
     }
 
     Path directory() {
@@ -290,10 +292,9 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
 
     private RaftPorts ports() {
 
-        logs = new SimulatedLogs(mount);
         return new RaftPorts(
                 new HeapMetadataStore(),
-                logs,
+                mount.logs(),
                 RULES,
                 this,
                 clock(),
@@ -366,6 +367,7 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
     void kill() {
         if (process != null) {
             process.end();
+            mount.end();
         }
         process = null;
         mount = null;
@@ -434,6 +436,11 @@ final class SimulatedMachine implements NodeEnvironment, FaultHandler {
     public void storageFailed(String what, Throwable cause) {
         loop.check(
                 !disk.isValid(), () -> "node " + id() + " reports a failure of its valid disk: " + what + ": " + cause);
+    }
+
+    @Override
+    public void replicaRepaired(String partition, String what) {
+        cluster.count("repaired replicas");
     }
 
     @Override

@@ -38,6 +38,7 @@ class TailReadsTest {
                                     partition,
                                     new AppendRequest(Records.batch("old"), AppendOrigin.CLIENT, true, false))
                             .join());
+            cluster.outside().pass(Duration.ofSeconds(70));
             machine.process().hangReads();
 
             // When

@@ -259,8 +259,13 @@ record PartitionSalvage(
     /** Waits until the replica of one member of the partition's data group is online. */
     private void awaitOnline(PartitionId id, Function<LocatedRaftGroup, Optional<RaftMember>> member, long deadline)
             throws TimeoutException {
-        var query = new ReplicaQuery.StartOffset(id.topicId(), id.partition());
+
         for (long start = -1; start < 0; ) {
+            int history = metadata.image()
+                    .topic(id.topicId())
+                    .map(topic -> topic.generation(id.partition()).history())
+                    .orElse(-1);
+            var query = new ReplicaQuery.StartOffset(id.topicId(), id.partition(), history);
             var answer = CompletableFuture.supplyAsync(
                             () -> assigned(id), peers.time().after(POLL_INTERVAL))
                     .thenCompose(found -> found.flatMap(

@@ -7,6 +7,7 @@ import io.takhin.common.record.BatchFormat;
 import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.CopySourceException;
@@ -23,6 +24,7 @@ import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 
 /**
@@ -30,13 +32,12 @@ import java.util.function.IntFunction;
  * snapshot records for the partition. It is used to install the leader's snapshot, and to recover an offline replica.
  * That replica is the <em>source</em>: the leader in the first case, and any other member in the second.
  *
- * <p>Partition logs contain only committed records, so two replicas never disagree about an offset, and there is
+ * <p>Logs of one history never disagree about an offset, and a source refuses requests for another history, so there is
  * nothing to compare. But each chunk has the source's {@link Expirations}, and the local log may refuse it.
- * {@link #run} first aligns the local log: it truncates records beyond the snapshot's end, and empties a log that ends
- * before the first offset still needed. It then requests chunks of whole batches from the local end offset on, verifies
- * the checksum of each chunk, and appends the batches that start before the snapshot's end. A batch that is too large
- * for one message is fetched in parts, which the chunk's checksum does not cover. Finally it trims the log to the
- * snapshot's start offset.
+ * {@link #run} first empties a log that ends before the first offset still needed. It then requests chunks of whole
+ * batches from the local end offset on, verifies the checksum of each chunk, and appends the batches that start before
+ * the snapshot's end. A batch that is too large for one message is fetched in parts, which the chunk's checksum does
+ * not cover. Finally it trims the log to the snapshot's start offset.
  *
  * <p>The local end offset is the only progress that is kept, so an interrupted copy resumes where it stopped. On return
  * the log ends exactly at the snapshot's end offset, because the Raft log continues from there. That holds even if the
@@ -47,8 +48,20 @@ import java.util.function.IntFunction;
  * <p>An {@link UnreachableException} means that a request to the source failed, which includes an error reply, and the
  * caller may retry later. Any other failure concerns only this partition. {@link Responder} is the source's side of the
  * protocol. {@link #validRecords} reads what a damaged replica still has, for a salvage.
+ *
+ * @param history the {@code Generation.history} of the local log
  */
-record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
+record CatchUp(RaftGroupMachine.Source source, PartitionId partition, int history) {
+
+    /** The log that is copied to, which must be {@link LogOwner.State#COPYING}. */
+    @FunctionalInterface
+    interface Target {
+        /**
+         * Runs a step on the log. Returns false instead if the log has failed or changed its owner, which ends the
+         * copy.
+         */
+        boolean write(Replicas.Work work) throws IOException;
+    }
 
     /** Maximum size of one request's records. */
     private static final int CHUNK_BYTES = LargeBatch.PART_BYTES;
@@ -57,7 +70,7 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
 
     /** Start offset reported for a partition that the source has dropped since the snapshot. */
     private static final long DROPPED = -1;
-    /** Start offset reported for a partition whose replica on the source is offline or damaged. */
+    /** Start offset reported for a partition whose replica on the source is offline, damaged or of another history. */
     private static final long OFFLINE = -2;
     /**
      * Start offset reported for a partition that the source no longer has, because it moved to another data group or
@@ -117,33 +130,46 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
      */
     void replace(ReplicaLog log, PartitionState snapshotState) throws IOException {
         requireReadable(snapshotState);
-        log.resetTo(firstOffset(snapshotState));
+        log.restartCopy(firstOffset(snapshotState));
         run(log, snapshotState);
     }
 
+    /** Like {@link #run(Target, PartitionState)}, for a log that is offline, so that nothing else uses it. */
+    void run(ReplicaLog log, PartitionState snapshotState) throws IOException {
+        run(
+                work -> {
+                    work.on(log);
+                    return true;
+                },
+                snapshotState);
+    }
+
     /**
-     * Makes a log start and end at the offsets that a snapshot has for the partition, and copies the records that it
-     * lacks. Blocks until it is done. After a failure the log keeps what was copied, and another call resumes there.
+     * Copies the records that a log lacks, up to the end offset that a snapshot has for the partition. Blocks until it
+     * is done. After a failure the log keeps what was copied, and another call resumes there.
      *
      * @throws UnreachableException if a request to the source fails
      * @throws MissedDeletionsException if the caller has to {@link #replace} the records
      */
-    void run(ReplicaLog log, PartitionState snapshotState) throws IOException {
-        if (log.endOffset() > snapshotState.endOffset()) {
-            log.revertTo(snapshotState.endOffset());
-        }
-        if (log.endOffset() < snapshotState.endOffset()) {
-            long from = firstOffset(snapshotState);
+    void run(Target target, PartitionState snapshotState) throws IOException {
+        long from = firstOffset(snapshotState);
+        var end = new AtomicLong();
+        boolean isOwner = target.write(log -> {
             if (log.endOffset() < from) {
-                log.resetTo(from);
+                log.restartCopy(from);
             }
             // The copy may need the space.
             log.trimTo(snapshotState.startOffset());
+            end.set(log.endOffset());
+        });
+        while (isOwner && end.get() < snapshotState.endOffset()) {
+            var copied = records(end.get());
+            isOwner = target.write(log -> {
+                append(log, copied, snapshotState.endOffset());
+                log.trimTo(snapshotState.startOffset());
+                end.set(log.endOffset());
+            });
         }
-        while (log.endOffset() < snapshotState.endOffset()) {
-            copy(log, snapshotState.endOffset());
-        }
-        log.trimTo(snapshotState.startOffset());
     }
 
     /**
@@ -167,20 +193,19 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
     }
 
     private long sourceStart() throws IOException {
-        return ByteBuffer.wrap(query(new ReplicaQuery.StartOffset(partition.topicId(), partition.partition())))
+        return ByteBuffer.wrap(query(new ReplicaQuery.StartOffset(partition.topicId(), partition.partition(), history)))
                 .getLong();
     }
 
-    private void copy(ReplicaLog log, long endOffset) throws IOException {
+    private void append(ReplicaLog log, CopiedBatches copied, long endOffset) throws IOException {
         long from = log.endOffset();
-        var copied = records(from);
         var chunk = copied.bytes();
         int start = chunk.position();
         int limit = start;
         if (chunk.hasRemaining() && chunk.getLong(start) < from && log.startOffset() == from) {
             // The log starts in the middle of a batch, after a trim. Only whole batches can be stored, so it restarts
             // at that batch.
-            log.resetTo(chunk.getLong(start));
+            log.restartCopy(chunk.getLong(start));
         }
         for (var header : BatchHeader.readAll(chunk)) {
             if (chunk.getLong(header.position()) < endOffset) {
@@ -200,7 +225,10 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
     /** Fetches whole batches from an offset on, and verifies the checksum of the chunk. */
     CopiedBatches records(long from) throws IOException {
         return completed(
-                chunk(new ReplicaQuery.Records(partition.topicId(), partition.partition(), from, CHUNK_BYTES), from),
+                chunk(
+                        new ReplicaQuery.Records(
+                                partition.topicId(), partition.partition(), history, from, CHUNK_BYTES),
+                        from),
                 position -> new ReplicaQuery.BatchPart(partition.topicId(), partition.partition(), from, position));
     }
 
@@ -210,8 +238,8 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
     }
 
     private CopiedBatches validChunk(long from) throws IOException {
-        IntFunction<ReplicaQuery> request =
-                position -> new ReplicaQuery.ValidRecords(partition.topicId(), partition.partition(), from, position);
+        IntFunction<ReplicaQuery> request = position ->
+                new ReplicaQuery.ValidRecords(partition.topicId(), partition.partition(), history, from, position);
         return completed(chunk(request.apply(0), from), request);
     }
 
@@ -264,16 +292,24 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
         }
 
         byte[] answer(ReplicaQuery query) throws IOException {
-            if (query instanceof ReplicaQuery.StartOffset(var id, var number)) {
+            if (query instanceof ReplicaQuery.StartOffset(var id, var number, var history)) {
                 return ByteBuffer.allocate(Long.BYTES)
-                        .putLong(start(new PartitionId(id, number)))
+                        .putLong(
+                                isOfOther(new PartitionId(id, number), history)
+                                        ? OFFLINE
+                                        : start(new PartitionId(id, number)))
                         .array();
             }
-            if (query instanceof ReplicaQuery.Records(var id, var number, var offset, var bytesMax)) {
+            if (query instanceof ReplicaQuery.Records(var id, var number, var history, var offset, var bytesMax)) {
+                if (isOfOther(new PartitionId(id, number), history)) {
+                    throw new IOException("the log on this node has another history");
+                }
                 return records(online(new PartitionId(id, number)), offset, Math.min(bytesMax, CHUNK_BYTES));
             }
-            if (query instanceof ReplicaQuery.ValidRecords(var id, var number, var offset, var position)) {
-                return validRecords(new ReplicaQuery.ValidRecords(id, number, offset, 0), position);
+            if (query instanceof ReplicaQuery.ValidRecords(var id, var number, var history, var offset, var position)) {
+                return isOfOther(new PartitionId(id, number), history)
+                        ? framed(ByteBuffer.allocate(0), Expirations.NONE)
+                        : validRecords(new ReplicaQuery.ValidRecords(id, number, history, offset, 0), position);
             }
             if (query instanceof ReplicaQuery.BatchPart(var id, var number, var offset, var position)) {
                 return LargeBatch.part(read(online(new PartitionId(id, number)), offset, 1), position);
@@ -309,6 +345,17 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition) {
                     return framed(records, expirations);
                 }
             }
+        }
+
+        /**
+         * Whether this node's log has another history. It may not have learned of a recovery yet, or the requester may
+         * not.
+         */
+        private boolean isOfOther(PartitionId partition, int history) {
+            return replicas.store()
+                    .replica(partition)
+                    .filter(log -> log.owner().history() != history)
+                    .isPresent();
         }
 
         private ReplicaLog online(PartitionId partition) throws IOException {

@@ -16,6 +16,7 @@ import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.LevelMark;
+import io.takhin.daemon.core.replica.LogClaims;
 import io.takhin.daemon.core.replica.LogEffect;
 import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.ReplicaLog;
@@ -24,7 +25,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * another group orders) or on files of this node. {@link DataMachine} decides, and the partition logs follow; a log
  * that fails goes offline without affecting the others.
  */
-public final class DataGroup implements ClusterMachine {
+public final class DataGroup implements ClusterMachine, NodeClaims.Claimant {
 
     /** The smallest entry that is applied from {@link #copy}; {@code COPY_BYTES_MAX} is the largest. */
     private static final int COPY_BYTES_MIN = 16 << 10;
@@ -56,6 +56,9 @@ public final class DataGroup implements ClusterMachine {
     private volatile DataGroupImage image;
     /** The image of the newest snapshot on disk. */
     private volatile DataGroupImage snapshotted;
+
+    /** The image of the last snapshot that was begun. */
+    private volatile DataGroupImage captured;
 
     /**
      * Counts how often this data group has taken over partitions. {@code snapshottedAdoptions} counts how many of these
@@ -80,11 +83,14 @@ public final class DataGroup implements ClusterMachine {
         this.faults = faults;
         this.image = DataGroupImage.empty(group);
         this.snapshotted = image;
+        this.captured = image;
         this.repairs = new ReplicaRepairs(this::image, replicas, copies, faults);
         this.installer = new SnapshotInstaller(this::image, next -> image = next, replicas, signals);
+        replicas.claims().add(this);
     }
 
     /** The newest state. Thread-safe. */
+    @Override
     public DataGroupImage image() {
         return image;
     }
@@ -112,13 +118,9 @@ public final class DataGroup implements ClusterMachine {
                         .anyMatch(id -> !now.has(id) && !saved.partition(id).released());
     }
 
-    /**
-     * Whether this replica may expect a partition's log after a restart, and would treat its absence as damage.
-     * Thread-safe.
-     */
-    public boolean needsLog(PartitionId id) {
-        return Stream.of(image, snapshotted)
-                .anyMatch(state -> state.has(id) && !state.partition(id).released());
+    @Override
+    public List<DataGroupImage> saved() {
+        return List.of(captured, snapshotted);
     }
 
     /** What this replica copies from other nodes. */
@@ -137,7 +139,9 @@ public final class DataGroup implements ClusterMachine {
 
     /** Reads the image of a snapshot. */
     public static DataGroupImage imageOf(byte[] body) {
-        return read(body).image();
+        LevelMark.check(body);
+        return RecordJson.read(body, DataSnapshot.class, RecordJson.Unknown.IGNORE)
+                .image();
     }
 
     @Override
@@ -161,9 +165,10 @@ public final class DataGroup implements ClusterMachine {
         // Drops are recorded before the image is published, so that a reader that finds a topic missing also finds the
         // reason.
         applied.effects().forEach(this::noteDrop);
+        var previous = image;
         image = applied.image();
         long before = adoptions.get();
-        applied.effects().forEach(this::carryOut);
+        applied.effects().forEach(effect -> carryOut(effect, previous));
         if (adoptions.get() != before) {
             adoptedIndex = index;
         }
@@ -196,38 +201,42 @@ public final class DataGroup implements ClusterMachine {
         }
     }
 
-    private void place(TopicState topic) {
-        image.topic(topic.id()).ifPresent(placed -> replicas.markIfDeleted(topic.id(), placed.metadataIndex()));
-        var partitions = image.partitionsOf(topic).filter(this::owns).toList();
-        // The logs are claimed because an older data group may still have a replica on this node, whose removal must
-        // not delete them.
-        replicas.take(image, partitions.stream());
+    /** Applies a new description of a topic, and notes the partitions that it takes away. */
+    private void update(TopicState topic, DataGroupImage previous) {
+        var placed = image.topic(topic.id()).orElseThrow();
 
-        replicas.place(image, topic, partitions);
-        partitions.forEach(id -> replicas.run(id, log -> LogEffects.place(log, image.partition(id))));
-        partitions.forEach(signals::leadershipChanged);
+        replicas.configure(image, topic);
+        previous.topic(topic.id())
+                .ifPresent(before -> replicas.giveUp(
+                        previous.partitionsOf(before.topic()).filter(id -> !image.has(id)), placed.metadataIndex()));
     }
 
-    private void carryOut(LogEffect effect) {
+    private void settle(PartitionId id, LogClaims.Basis basis) {
+        replicas.settle(image, id, basis);
+        signals.leadershipChanged(id);
+    }
+
+    private void carryOut(LogEffect effect, DataGroupImage previous) {
         switch (effect) {
-            case LogEffect.Place(var topic) -> place(topic);
+            case LogEffect.Place(var topic) -> {
+                update(topic, previous);
+                // A partition that is added again after a recovery of the metadata continues its log in a new history.
+                image.partitionsOf(topic)
+                        .forEach(id ->
+                                settle(id, previous.has(id) ? LogClaims.Basis.CONTINUED : LogClaims.Basis.REPLICATED));
+            }
             case LogEffect.Adopt adopt -> {
-                var topic = adopt.topic();
                 if (!adopt.partitions().isEmpty()) {
                     adoptions.incrementAndGet();
                 }
-                replicas.take(image, adopt.partitions().stream());
-                replicas.place(image, topic, image.partitionsOf(topic).toList());
-                adopt.partitions().forEach(id -> replicas.run(id, this::restore));
-                adopt.partitions().forEach(signals::leadershipChanged);
+                update(adopt.topic(), previous);
+                adopt.partitions().forEach(id -> settle(id, replicas.basis(adopt)));
             }
-            case LogEffect.DiscardOffsets(var id) -> {
-                if (owns(id)) {
-                    replicas.run(id, log -> LogEffects.refuseLost(log, image.partition(id)));
-                }
-            }
-            case LogEffect.Drop(var topic, var _) -> {
-                replicas.drop(image.group(), topic);
+            case LogEffect.Release(var partitions) ->
+                partitions.forEach(id -> replicas.settle(image, id, LogClaims.Basis.REPLICATED));
+            case LogEffect.DiscardOffsets(var id) -> replicas.settle(image, id, LogClaims.Basis.REPLICATED);
+            case LogEffect.Drop(var topic, var metadataIndex) -> {
+                replicas.giveUp(image.partitionsOf(topic), metadataIndex);
                 image.partitionsOf(topic).forEach(signals::fire);
                 image.partitionsOf(topic).forEach(writes::forget);
             }
@@ -235,22 +244,10 @@ public final class DataGroup implements ClusterMachine {
                 if (partition instanceof LogEffect.Append append) {
                     writes.add(append.partition(), append.batches().remaining());
                 }
-                if (owns(partition.partition())) {
-                    replicas.run(partition.partition(), log -> LogEffects.run(log, partition));
-                }
-
+                replicas.apply(image, partition);
                 signals.fire(partition.partition());
             }
         }
-    }
-
-    private void restore(ReplicaLog log) throws IOException {
-        LogEffects.restore(log, image.partition(log.id()));
-        LogEffects.refuseLost(log, image.partition(log.id()));
-    }
-
-    private boolean owns(PartitionId id) {
-        return replicas.owns(image, id);
     }
 
     /**
@@ -287,8 +284,7 @@ public final class DataGroup implements ClusterMachine {
 
     /**
      * Whether this node would still have all records of the data group's partitions after a crash. The Raft log lacks
-     * the records from before a handover, and a starting node discards those records unless a snapshot includes them.
-     * Thread-safe.
+     * the records from before a handover, and only a snapshot makes sure that they are synced. Thread-safe.
      */
     public boolean isDurable() {
         return isComplete() && snapshottedAdoptions.get() == adoptions.get();
@@ -321,7 +317,7 @@ public final class DataGroup implements ClusterMachine {
         return replicas.noneOffline()
                 ? Set.of()
                 : image.partitions()
-                        .filter(id -> replicas.isOffline(id) && owns(id))
+                        .filter(id -> replicas.isOffline(id) && replicas.owns(image, id))
                         .collect(Collectors.toSet());
     }
 
@@ -329,22 +325,23 @@ public final class DataGroup implements ClusterMachine {
     public Captured capture() {
         var taken = image;
         long failures = replicas.offline().failures();
-        var deletable = replicas.deletable(taken.group());
-        // This includes partitions that a newer data group has taken over: a restart may restore their logs from this
-        // snapshot.
+        // This includes partitions that a later data group has taken over: a restart may meet only this snapshot.
         var incomplete = (replicas.noneOffline() ? Stream.<PartitionId>empty() : taken.partitions())
-                .filter(id -> replicas.isOffline(id) && !taken.partition(id).released())
-                .collect(Collectors.toCollection(HashSet::new));
-        long adopted = incomplete.isEmpty() ? adoptions.get() : 0;
+                .filter(id -> replicas.isOffline(id) && taken.partition(id).endOffset() > 0)
+                .toList();
+        long adopted = isComplete() ? adoptions.get() : 0;
         return new Captured() {
             @Override
             public void flush() throws IOException {
-                replicas.behind(taken).forEach(incomplete::add);
-                replicas.store()
-                        .flush(replicas.store().openPartitions().stream()
-                                .filter(id -> taken.has(id) && !incomplete.contains(id))
-                                .toList())
-                        .forEach(replicas.offline()::fail);
+                captured = taken;
+                incomplete.forEach(replicas::markIncomplete);
+                var store = replicas.store();
+                store.flush(store.openPartitions().stream().filter(taken::has).toList())
+                        .forEach((id, failure) -> {
+                            if (!replicas.isOffline(id)) {
+                                replicas.offline().fail(id, failure);
+                            }
+                        });
                 if (replicas.offline().failures() != failures) {
                     throw new OutdatedCaptureException("a partition went offline in the meantime");
                 }
@@ -352,14 +349,18 @@ public final class DataGroup implements ClusterMachine {
 
             @Override
             public byte[] body() {
-                return RecordJson.toBytes(DataSnapshot.of(taken, incomplete));
+                return RecordJson.toBytes(DataSnapshot.of(taken));
             }
 
             @Override
-            public void durable() throws IOException {
+            public void durable() {
                 snapshotted = taken;
                 snapshottedAdoptions.accumulateAndGet(adopted, Math::max);
-                replicas.delete(taken.group(), deletable);
+                try {
+                    replicas.sweep();
+                } catch (IOException e) {
+                    // The periodic sweep reports it.
+                }
             }
         };
     }
@@ -369,16 +370,16 @@ public final class DataGroup implements ClusterMachine {
         load(imageOf(body));
     }
 
-    /** Restores the image of a snapshot. The logs must be open; those that lack records go offline. */
+    /** Takes the image of a snapshot. {@link Replicas#open} then settles the logs. */
     public void load(DataGroupImage loaded) {
         image = loaded;
-        snapshotted = image;
-        replicas.store().forEach(image.partitions().filter(this::owns).toList(), id -> replicas.run(id, this::restore));
+        snapshotted = loaded;
+        captured = loaded;
     }
 
     @Override
     public void install(long index, byte[] body, Source leader) throws IOException {
-        if (!copies.run(() -> installer.install(read(body).image(), copies.from(leader)))) {
+        if (!copies.run(() -> installer.install(imageOf(body), copies.from(leader)))) {
             throw new IOException(ReplicaCopies.ENDED);
         }
     }
@@ -433,11 +434,5 @@ public final class DataGroup implements ClusterMachine {
                                 replicas.online(id).map(ReplicaLog::sizeBytes).orElse(0L),
                                 written.getOrDefault(id, 0L))))
                 .toList());
-    }
-
-    /** Reads the body of a snapshot. */
-    public static DataSnapshot read(byte[] body) {
-        LevelMark.check(body);
-        return RecordJson.read(body, DataSnapshot.class, RecordJson.Unknown.IGNORE);
     }
 }

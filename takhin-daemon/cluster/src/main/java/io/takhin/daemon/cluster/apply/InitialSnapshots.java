@@ -8,12 +8,12 @@ import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataSnapshot;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.Producers;
+import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 
 /** The initial state of a restored cluster: snapshots of its groups, from which the Raft logs continue. */
 public final class InitialSnapshots {
@@ -30,7 +30,7 @@ public final class InitialSnapshots {
      * @param ids the cluster's groups
      * @param term the highest term in the state
      * @param metadata its topics
-     * @param replicas the logs of all partitions, flushed
+     * @param logs the logs of all partitions, flushed
      * @param producers the producer state of each partition
      */
     public static void write(
@@ -38,7 +38,7 @@ public final class InitialSnapshots {
             RaftGroupIds ids,
             long term,
             MetadataImage metadata,
-            Replicas replicas,
+            ReplicaStore logs,
             Map<PartitionId, Producers> producers)
             throws IOException {
         var at = new LogPosition(term, INDEX);
@@ -50,13 +50,13 @@ public final class InitialSnapshots {
                 }
             }
             for (var partition : image.partitions().toList()) {
-                var log = replicas.log(partition);
+                var log = logs.replica(partition).orElseThrow();
                 image = image.with(
                         partition,
                         new PartitionState(
                                 log.startOffset(), log.endOffset(), producers.getOrDefault(partition, Producers.NONE)));
             }
-            var body = RecordJson.toBytes(DataSnapshot.of(image, Set.of()));
+            var body = RecordJson.toBytes(DataSnapshot.of(image));
             ids.snapshots(directory, ids.name(id)).write(new Snapshot(at, body));
         }
         var content = MetadataGroup.Content.of(metadata);

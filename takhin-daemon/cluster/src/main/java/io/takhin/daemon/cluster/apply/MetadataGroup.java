@@ -290,7 +290,9 @@ public final class MetadataGroup implements ClusterMachine {
      */
     public static MetadataImage after(MetadataImage image, ByteBuffer entry) {
         try {
-            return LaterCommands.after(image, read(entry.duplicate()));
+            return MetadataMachine.decide(image, read(entry.duplicate())) instanceof Decision.Accepted(var events)
+                    ? image.with(events)
+                    : image;
         } catch (RuntimeException e) {
             return image;
         }

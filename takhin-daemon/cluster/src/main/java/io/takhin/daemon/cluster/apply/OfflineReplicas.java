@@ -7,7 +7,6 @@ import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OfflineReplica;
 import io.takhin.daemon.retry.Retries;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -117,12 +116,6 @@ public final class OfflineReplicas {
     /** How often a log has gone offline since the start. Failed attempts to recover an offline log do not count. */
     long failures() {
         return failures.get();
-    }
-
-    /** Forgets the failures of logs that were deleted. */
-    void forget(Collection<PartitionId> partitions) {
-        partitions.forEach(offline::remove);
-        retries.retainIf(offline::containsKey);
     }
 
     /** Whether no replica is offline. */

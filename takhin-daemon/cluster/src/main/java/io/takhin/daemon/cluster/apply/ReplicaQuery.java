@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The RPCs between replicas that do not go through the Raft log. They are sent as JSON, so the names of these records
- * and of their components are part of the wire format.
+ * and of their components are part of the wire format. A {@code history} is the {@code Generation.history} that the log
+ * must have.
  */
 public sealed interface ReplicaQuery {
 
@@ -86,13 +87,13 @@ public sealed interface ReplicaQuery {
      * Requests complete batches of a partition from an offset on, at least one and otherwise at most {@code bytesMax}
      * bytes.
      */
-    record Records(TopicId id, int partition, long offset, int bytesMax) implements ReplicaQuery {}
+    record Records(TopicId id, int partition, int history, long offset, int bytesMax) implements ReplicaQuery {}
 
     /**
      * Requests the first valid batches that end after an offset, from the files of a replica that may be offline. A
      * {@code position} after 0 requests a further part of a {@link LargeBatch}.
      */
-    record ValidRecords(TopicId id, int partition, long offset, int position) implements ReplicaQuery {}
+    record ValidRecords(TopicId id, int partition, int history, long offset, int position) implements ReplicaQuery {}
 
     /**
      * Requests a {@link SalvageResult}. The sender repeats it while that is pending.
@@ -113,7 +114,7 @@ public sealed interface ReplicaQuery {
     record Verified(long occasion) implements ReplicaQuery {}
 
     /** Requests the start offset of a partition, as 8 bytes; it is negative unless the replica is online and intact. */
-    record StartOffset(TopicId id, int partition) implements ReplicaQuery {}
+    record StartOffset(TopicId id, int partition, int history) implements ReplicaQuery {}
 
     /** Requests the node's status, which includes its view of the cluster. */
     record Status() implements ReplicaQuery {}

@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
+import io.takhin.daemon.core.replica.LogClaims;
 import io.takhin.daemon.core.replica.LogEffect;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.ReplicaLog;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,8 +40,11 @@ final class ReplicaRecovery {
 
     private final Map<PartitionId, ReplicaLog> logs = new HashMap<>();
 
-    /** The partitions that an entry after the snapshot creates or takes over; their logs are restored at that entry. */
-    private final Set<PartitionId> unopened = new HashSet<>();
+    /**
+     * The partitions that have neither failed in this attempt nor gone online. Those without a log get it at a later
+     * entry.
+     */
+    private final Set<PartitionId> pending = new HashSet<>();
 
     private DataGroupImage image;
     private long index = -1;
@@ -66,8 +71,8 @@ final class ReplicaRecovery {
             image = DataGroup.imageOf(snapshot.get().body());
             index = snapshot.get().at().index();
         }
-        unopened.addAll(offline);
-        openKnown();
+        pending.addAll(offline);
+        offline.stream().filter(image::has).forEach(id -> restore(id, LogClaims.Basis.REPLICATED));
         try (parts) {
             history.exclusively(this::release);
             while (isBehind()) {
@@ -79,40 +84,38 @@ final class ReplicaRecovery {
                 }
                 release();
             });
-            logs.keySet()
-                    .forEach(partition ->
-                            fail(partition, new DamagedLogException("its log differs from the result of its entries")));
+            List.copyOf(logs.keySet())
+                    .forEach(id -> fail(id, new DamagedLogException("its log differs from the result of its entries")));
         } catch (IOException e) {
-            logs.keySet().forEach(partition -> fail(partition, e));
-            unopened.forEach(partition -> fail(partition, e));
+            List.copyOf(pending).forEach(id -> fail(id, e));
         }
     }
 
     private boolean isBehind() {
-        return !(logs.isEmpty() && unopened.isEmpty()) && index < history.applied();
+        return !pending.isEmpty() && index < history.applied();
     }
 
     /** Keeps a partition offline unless its topic has been deleted. */
     private void fail(PartitionId partition, Exception cause) {
+        pending.remove(partition);
+        logs.remove(partition);
         if (newest.get().has(partition)) {
             replicas.offline().fail(partition, cause);
         }
     }
 
-    /** Restores the logs of the partitions that the private image has now. */
-    private void openKnown() {
-        for (var partition : unopened.stream().filter(image::has).toList()) {
-            unopened.remove(partition);
-            newest.get().topic(partition.topicId()).ifPresent(placed -> {
-                try {
-                    logs.put(
-                            partition,
-                            repairs.apply(partition)
-                                    .restore(placed.topic(), image.partition(partition), history.peers()));
-                } catch (IOException | RuntimeException e) {
-                    fail(partition, e);
-                }
-            });
+    /** Restores a log to the private image. */
+    private void restore(PartitionId id, LogClaims.Basis basis) {
+        var placed = newest.get().topic(id.topicId());
+        try {
+            if (pending.contains(id) && placed.isPresent()) {
+                logs.remove(id);
+                repairs.apply(id)
+                        .restore(placed.get().topic(), image, basis, history.peers())
+                        .ifPresent(log -> logs.put(id, log));
+            }
+        } catch (IOException | RuntimeException e) {
+            fail(id, e);
         }
     }
 
@@ -131,25 +134,19 @@ final class ReplicaRecovery {
         }
         var applied = DataMachine.apply(image, term, index, whole.get());
         image = applied.image();
-        if (applied.reply() instanceof DataMachine.Reply.Command) {
-            openKnown();
-        }
         for (var effect : applied.effects()) {
             switch (effect) {
                 case LogEffect.OnPartition change -> write(change.partition(), log -> LogEffects.run(log, change));
                 case LogEffect.Place(var topic) ->
                     image.partitionsOf(topic)
-                            .forEach(id -> write(id, log -> LogEffects.place(log, image.partition(id))));
-                case LogEffect.Adopt adopt ->
-                    adopt.partitions()
-                            .forEach(id -> write(
-                                    id,
-                                    log -> repairs.apply(id)
-                                            .align(adopt.topic(), log, image.partition(id), history.peers())));
+                            .filter(id -> !logs.containsKey(id))
+                            .forEach(id -> restore(id, LogClaims.Basis.REPLICATED));
+                case LogEffect.Adopt adopt -> adopt.partitions().forEach(id -> restore(id, replicas.basis(adopt)));
                 case LogEffect.DiscardOffsets(var id) ->
                     write(id, log -> repairs.apply(id).removeLost(log, image.partition(id), history.peers()));
-                case LogEffect.Drop drop -> {
-                    // The log is deleted when the group's next snapshot is written.
+                case LogEffect.Drop drop -> image.partitionsOf(drop.topic()).forEach(logs::remove);
+                case LogEffect.Release _ -> {
+                    // The log learns its state when it goes online.
                 }
             }
         }
@@ -163,7 +160,6 @@ final class ReplicaRecovery {
         try {
             work.on(log);
         } catch (IOException | RuntimeException e) {
-            logs.remove(partition);
             fail(partition, e);
         }
     }
@@ -172,15 +168,22 @@ final class ReplicaRecovery {
      * Puts logs that have caught up with the data group back online. A log that another data group has taken over
      * meanwhile is left to that data group, because it lacks that group's records.
      */
-    private void release() {
-        logs.keySet().removeIf(partition -> {
-            var now = newest.get();
-            boolean same = now.has(partition) == image.has(partition)
-                    && now.partition(partition).equals(image.partition(partition));
-            if (same) {
-                replicas.unlessTakenOver(now, partition, repairs.apply(partition)::finish);
+    private void release() throws IOException {
+        var now = newest.get();
+        for (var id : List.copyOf(logs.keySet())) {
+            boolean hasCaughtUp = now.partition(id).equals(image.partition(id))
+                    && now.generation(id).equals(image.generation(id));
+            boolean isDone = replicas.locked(id, () -> {
+                boolean isOurs = now.has(id) && replicas.claims().isNewest(now, id);
+                if (isOurs && hasCaughtUp) {
+                    write(id, _ -> repairs.apply(id).finish(now));
+                }
+                return !isOurs || hasCaughtUp;
+            });
+            if (isDone) {
+                logs.remove(id);
+                pending.remove(id);
             }
-            return same;
-        });
+        }
     }
 }

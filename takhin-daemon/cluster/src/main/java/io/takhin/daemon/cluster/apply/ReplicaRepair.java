@@ -4,6 +4,9 @@ import io.takhin.common.error.FileErrors;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.LogClaims;
+import io.takhin.daemon.core.replica.LogFate;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.port.FaultHandler;
@@ -18,6 +21,7 @@ import io.takhin.daemon.port.log.SalvageRequest;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +46,8 @@ final class ReplicaRepair {
      */
     private @Nullable String repaired;
 
-    /** The state that the last attempt had to reach; null before the first one. */
-    private @Nullable PartitionState target;
+    /** The state of the data group that the last attempt had to reach; null before the first one. */
+    private @Nullable DataGroupImage target;
 
     /** What an operator allows the present attempt to lose; null without a request. */
     private @Nullable LogLoss accepted;
@@ -64,38 +68,39 @@ final class ReplicaRepair {
         this.faults = faults;
     }
 
-    /** Reopens the log, with exactly the records of a state. */
-    ReplicaLog restore(TopicState topic, PartitionState state, List<RaftGroupMachine.Source> peers) throws IOException {
-        target = state;
+    /**
+     * Reopens the log, with exactly the records of a state of its data group. The log stays
+     * {@link LogOwner.State#COPYING} until {@link #finish}. Returns empty if that state does not write the log.
+     */
+    Optional<ReplicaLog> restore(
+            TopicState topic, DataGroupImage at, LogClaims.Basis basis, List<RaftGroupMachine.Source> peers)
+            throws IOException {
+        target = at;
+        var state = at.partition(partition);
+        var claim = replicas.claims().of(at, partition, basis);
         var damage = replicas.offline()
                 .problem(partition)
                 .filter(_ -> replicas.offline().isDamaged(partition))
                 .or(() -> replicas.damage(partition));
-        if (damage.isPresent()) {
-            if (needed(state).isEmpty()) {
-                // All records of this state have been trimmed since, and the Raft log has the later ones.
-                salvage(topic, state, List.of());
-            } else {
-                try {
-                    repair(topic, state, peers, damage.get());
-                } catch (DamagedLogException e) {
-                    if (!mayLose()) {
-                        return withDamage(topic, state, e);
-                    }
-                    salvage(topic, state, peers);
+        if (damage.isPresent() && needed(state).isEmpty()) {
+            // All records of this state have been trimmed since, and the Raft log has the later ones.
+            salvage(topic, state, List.of());
+        } else if (damage.isPresent()) {
+            try {
+                repair(topic, state, peers, damage.get());
+            } catch (DamagedLogException e) {
+                if (!mayLose()) {
+                    return Optional.of(withDamage(topic, claim, e));
                 }
+                salvage(topic, state, peers);
             }
         }
-        var log = replicas.reopen(topic, partition, state);
-        align(topic, log, state, peers);
-        return log;
-    }
-
-    /** Truncates the open log to a state, or copies the records that it lacks. */
-    void align(TopicState topic, ReplicaLog log, PartitionState state, List<RaftGroupMachine.Source> peers)
-            throws IOException {
-        target = state;
-        if (log.endOffset() < state.endOffset()) {
+        var fate = replicas.store().reopen(topic, partition, claim.with(LogOwner.State.COPYING, basis));
+        if (fate.action() == LogFate.Action.RETAIN) {
+            return Optional.empty();
+        }
+        var log = replicas.log(partition);
+        if (fate.action() == LogFate.Action.COPY) {
             try {
                 copy(topic, log, state, peers);
             } catch (IOException e) {
@@ -107,8 +112,8 @@ final class ReplicaRepair {
             // Sync the log now: the Raft log does not have these records, and the member that provided them may leave.
             log.flush();
         }
-        LogEffects.restore(log, state);
         removeLost(log, state, peers);
+        return Optional.of(log);
     }
 
     /**
@@ -138,19 +143,26 @@ final class ReplicaRepair {
         }
     }
 
-    /** Puts the replica online after it has caught up, unless it has damage that another node can repair. */
-    void finish() {
+    /**
+     * Puts the replica online with the newest state of its data group, unless it has damage that another node can
+     * repair.
+     */
+    void finish(DataGroupImage now) throws IOException {
         var damage = replicas.damage(partition).filter(_ -> replicas.offline().isReplicated(partition));
         if (damage.isPresent()) {
-            replicas.offline().fail(partition, new DamagedLogException(damage.get()));
-            return;
+            throw new DamagedLogException(damage.get());
         }
-        var how = repaired;
-        if (how != null) {
-            newest.get()
-                    .topic(partition.topicId())
-                    .ifPresent(
-                            placed -> faults.replicaRepaired(placed.topic().name() + "-" + partition.partition(), how));
+        var topic = now.topic(partition.topicId()).orElseThrow().topic();
+        if (replicas.store()
+                        .settle(topic, partition, replicas.claims().of(now, partition, LogClaims.Basis.CONTINUED))
+                        .action()
+                == LogFate.Action.COPY) {
+            throw new LaggingLogException(
+                    replicas.log(partition).endOffset(),
+                    now.partition(partition).endOffset());
+        }
+        if (repaired != null) {
+            faults.replicaRepaired(topic.name() + "-" + partition.partition(), repaired);
         }
         repaired = null;
         target = null;
@@ -160,8 +172,8 @@ final class ReplicaRepair {
     /** What a salvage would lose. The records after the snapshot are safe in the Raft log. */
     LogLoss preview(TopicState topic, RaftGroupMachine.History history) throws IOException {
         var state = Optional.ofNullable(target)
-                .or(() -> history.snapshot()
-                        .map(snapshot -> DataGroup.imageOf(snapshot.body()).partition(partition)))
+                .or(() -> history.snapshot().map(snapshot -> DataGroup.imageOf(snapshot.body())))
+                .map(at -> at.partition(partition))
                 .orElse(PartitionState.EMPTY);
         return replicas.store().salvage(topic, partition, needed(state), validBatches(history.peers()), true);
     }
@@ -190,16 +202,21 @@ final class ReplicaRepair {
     }
 
     /**
-     * Reopens the only replica of a partition with its damage, if it reaches the end offset of {@code state}. Otherwise
-     * throws {@code damage}.
+     * Reopens the only replica of a partition with its damage, if it reaches the claim's end offset. Otherwise throws
+     * {@code damage}.
      */
-    private ReplicaLog withDamage(TopicState topic, PartitionState state, DamagedLogException damage)
+    private ReplicaLog withDamage(TopicState topic, LogClaims.Claim claim, DamagedLogException damage)
             throws IOException {
         if (!replicas.offline().isReplicated(partition)) {
             try {
-                var log = replicas.reopen(topic, partition, state);
-                LogEffects.restore(log, state);
-                return log;
+                // With this basis, a log that is short or foreign stays as it is, for a salvage.
+                var basis = claim.basis() == LogClaims.Basis.CONTINUED ? claim.basis() : LogClaims.Basis.SYNCED;
+                if (replicas.store()
+                                .reopen(topic, partition, claim.with(LogOwner.State.WHOLE, basis))
+                                .action()
+                        != LogFate.Action.COPY) {
+                    return replicas.log(partition);
+                }
             } catch (IOException e) {
                 damage.addSuppressed(e);
             }
@@ -238,7 +255,12 @@ final class ReplicaRepair {
     }
 
     private CatchUp source(RaftGroupMachine.Source peer) {
-        return new CatchUp(copies.from(peer), partition);
+        return new CatchUp(
+                copies.from(peer),
+                partition,
+                Objects.requireNonNullElseGet(target, newest)
+                        .generation(partition)
+                        .history());
     }
 
     /**
@@ -301,7 +323,7 @@ final class ReplicaRepair {
     private void copy(TopicState topic, ReplicaLog log, PartitionState state, List<RaftGroupMachine.Source> peers)
             throws IOException {
         if (needed(state).isEmpty()) {
-            log.resetTo(state.endOffset());
+            log.restartCopy(state.endOffset());
             return;
         }
         var failure = new IOException((log.endOffset() < state.endOffset()

@@ -118,9 +118,8 @@ final class ReplicaRepairs {
     void run(Set<PartitionId> offline, RaftGroupMachine.History history) {
         repairs.keySet().retainAll(offline);
         // Small partitions come first, so that they don't wait for the copy of a large one.
-        var bySize = offline.stream()
-                .filter(id -> !replicas.isEnding(id) && replicas.offline().isDue(id))
-                .collect(Collectors.partitioningBy(this::isSmall));
+        var bySize =
+                offline.stream().filter(replicas.offline()::isDue).collect(Collectors.partitioningBy(this::isSmall));
         List.of(bySize.get(true), bySize.get(false)).forEach(batch -> recover(batch, history));
         if (offline.isEmpty()) {
             verify();
@@ -155,7 +154,7 @@ final class ReplicaRepairs {
     private SalvageResult serve(ReplicaQuery.Salvage request, RaftGroupMachine.History history) throws IOException {
         var id = new PartitionId(request.id(), request.partition());
         var image = newest.get();
-        if (!image.has(id) || !replicas.owns(image, id) || replicas.isEnding(id)) {
+        if (!image.has(id) || !replicas.owns(image, id)) {
             return SalvageResult.of(Condition.ABSENT);
         }
         var online = replicas.online(id);

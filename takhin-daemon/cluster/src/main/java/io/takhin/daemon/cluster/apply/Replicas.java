@@ -3,27 +3,28 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.net.BandwidthLimit;
+import io.takhin.daemon.core.metadata.MetadataIndex;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.core.replica.DataSnapshot;
-import io.takhin.daemon.core.replica.OffsetRange;
-import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.core.replica.LogClaims.Basis;
+import io.takhin.daemon.core.replica.LogClaims.Claim;
+import io.takhin.daemon.core.replica.LogClaims.Listing;
+import io.takhin.daemon.core.replica.LogEffect;
+import io.takhin.daemon.core.replica.LogFate;
+import io.takhin.daemon.core.replica.LogFate.Finding;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BinaryOperator;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -31,11 +32,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The node's partition logs, shared by its data groups. The partitions of one topic belong to several groups, which
- * open and drop the topic at different times, but share its directory. It is deleted when the last group has dropped
- * the topic.
- *
- * <p>A log that fails becomes one of the {@link OfflineReplicas}, without affecting the others.
+ * The node's partition logs, shared by its data groups. A data group <em>settles</em> a log before it uses it: the
+ * store then carries out the {@link LogFate} for the group's claim, and the log's manifest names its owner. Only that
+ * owner writes the log. A log that no data group claims any more is settled by {@link #sweep}. A log that fails, or
+ * lacks records, becomes one of the {@link OfflineReplicas}, without affecting the others. Thread-safe.
  */
 public final class Replicas {
 
@@ -48,39 +48,27 @@ public final class Replicas {
                             placed -> placed.topic().partitionCount())
                     .thenComparingLong(DataGroupImage.Placed::metadataIndex);
 
+    private static final int LOCKS = 256;
+
     private final ReplicaStore store;
-    /** The groups that have each topic open. Its monitor also guards changes of the store, which are rare. */
-    private final Map<TopicId, Set<Integer>> holders = new HashMap<>();
-    /** The topics that each group has dropped but that its newest snapshot may still include. */
-    private final Map<Integer, Map<TopicId, TopicState>> dropped = new HashMap<>();
-    /** For each log that was handed over, the claim of the only data group that may change it. */
-    private final ConcurrentMap<PartitionId, Claim> owners = new ConcurrentHashMap<>();
-
-    /**
-     * A data group's claim on a log. Two claims have the same generation only if a recovery has cancelled a handover to
-     * the data group with the lower number.
-     */
-    private record Claim(int generation, int group) {
-
-        static Claim of(DataGroupImage group, PartitionId partition) {
-            return new Claim(group.generation(partition).number(), group.group());
-        }
-
-        boolean isAfter(Claim other) {
-            return generation != other.generation ? generation > other.generation : group > other.group;
-        }
-    }
-
+    private final int nodeId;
+    private final NodeClaims claims;
     private final OfflineReplicas offline = new OfflineReplicas();
-    /** Topics that the metadata log deletes, as found at startup. */
-    private DeletedTopics deleted = DeletedTopics.NONE;
-    /**
-     * The deleted topics that a data group still has until it replays their deletion. Their logs are neither opened nor
-     * created.
-     */
-    private final Set<TopicId> ending = ConcurrentHashMap.newKeySet();
 
-    private volatile Predicate<TopicId> moves = _ -> false;
+    /**
+     * The lock of a partition is held while its log is written or settled, so no write overlaps a change of the owner.
+     */
+    private final List<ReentrantLock> locks =
+            Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
+
+    /**
+     * The logs that may have no claim any more. The value is the recovery epoch in which a data group last knew the
+     * topic; -1 for a log of an earlier process.
+     */
+    private final Map<PartitionId, Integer> givenUp = new ConcurrentHashMap<>();
+
+    private volatile Listings listings = Listings.UNKNOWN;
+
     private volatile Predicate<PartitionId> lossAccepted = _ -> false;
 
     /** Limits the total bandwidth of all copies from other nodes. */
@@ -88,35 +76,34 @@ public final class Replicas {
 
     private final LongPredicate hasRoom;
 
-    /** Uses a store that is not open yet. */
-    public Replicas(ReplicaStore store) {
-        this(store, () -> 0, _ -> true);
-    }
-
     /**
      * Uses a store that is not open yet, and limits copies from other nodes.
      *
      * @param copiedBytesPerSecond 0 for no limit
      * @param hasRoom whether the disk has room for this many copied bytes
      */
-    public Replicas(ReplicaStore store, LongSupplier copiedBytesPerSecond, LongPredicate hasRoom) {
-        this.hasRoom = hasRoom;
-        this.copies = new BandwidthLimit(copiedBytesPerSecond, new CountDownLatch(1));
+    public Replicas(
+            ReplicaStore store,
+            String clusterId,
+            int nodeId,
+            LongSupplier copiedBytesPerSecond,
+            LongPredicate hasRoom) {
         this.store = store;
+        this.nodeId = nodeId;
+        this.claims = new NodeClaims(clusterId);
+        this.copies = new BandwidthLimit(copiedBytesPerSecond, new CountDownLatch(1));
+        this.hasRoom = hasRoom;
         store.onDamage(offline::damaged);
     }
 
-    /**
-     * Sets the test for whether a topic's partitions can move to another data group. If so, a partition without a log
-     * here may exist elsewhere, and does not count as deleted.
-     */
-    public void setMovableTest(Predicate<TopicId> condition) {
-        moves = condition;
+    /** Sets the source of what the metadata says. Until then, no log is deleted. */
+    public void follow(Listings source) {
+        listings = source;
     }
 
     /** Whether a partition without a log here may exist elsewhere. */
     boolean moves(PartitionId partition) {
-        return moves.test(partition.topicId());
+        return listings.listing(partition) != Listing.UNKNOWN;
     }
 
     /** Sets the test for whether a partition must continue with this node's records, even if some are missing. */
@@ -128,56 +115,13 @@ public final class Replicas {
         return lossAccepted.test(partition);
     }
 
-    /**
-     * Makes a data group the only writer of these partitions' logs, unless a data group with a later generation has
-     * claimed them.
-     */
-    void take(DataGroupImage group, Stream<PartitionId> partitions) {
-        partitions.forEach(id -> {
-            var claim = Claim.of(group, id);
-            if (claim.generation > 0) {
-                owners.merge(id, claim, (known, _) -> known.isAfter(claim) ? known : claim);
-            }
-        });
+    NodeClaims claims() {
+        return claims;
     }
 
-    /**
-     * Whether a data group has the newest generation of a partition on this node. If its replica lags, another data
-     * group may already have taken over the partition.
-     */
-    private boolean holds(DataGroupImage group, PartitionId partition) {
-        var owner = owners.get(partition);
-        return owner == null || !owner.isAfter(Claim.of(group, partition));
-    }
-
-    /**
-     * Returns the partitions of a lagging data group whose logs a later data group has taken over, but has not yet
-     * filled up to the end offsets in {@code group}.
-     */
-    Stream<PartitionId> behind(DataGroupImage group) {
-        return owners.keySet().stream()
-                .filter(id -> group.has(id)
-                        && !holds(group, id)
-                        && !group.partition(id).released())
-                .filter(id -> online(id).map(ReplicaLog::endOffset).orElse(0L)
-                        < group.partition(id).endOffset());
-    }
-
-    /**
-     * Runs a step unless another data group has taken over the partition. No takeover can happen while the step runs.
-     */
-    void unlessTakenOver(DataGroupImage group, PartitionId partition, Runnable step) {
-        owners.compute(partition, (_, owner) -> {
-            if (owner == null || (group.has(partition) ? holds(group, partition) : owner.group == group.group())) {
-                step.run();
-            }
-            return owner;
-        });
-    }
-
-    /** Whether a data group writes a partition's log, given its image, in which it may have released the partition. */
-    boolean owns(DataGroupImage group, PartitionId partition) {
-        return !group.partition(partition).released() && holds(group, partition);
+    /** The basis of the claims of an adoption on this node. */
+    Basis basis(LogEffect.Adopt adopt) {
+        return Objects.equals(adopt.survivor(), nodeId) ? Basis.CONTINUED : Basis.REPLICATED;
     }
 
     /** Creates the accounting of copies for another data group, within this node's bandwidth limit. */
@@ -191,215 +135,225 @@ public final class Replicas {
         void on(ReplicaLog log) throws IOException;
     }
 
-    /** Keeps the logs of these topics closed until {@link #endReplay}. Call it before {@link #open}. */
-    public synchronized void expect(DeletedTopics topics) {
-        deleted = topics;
-    }
+    /** Opens the logs of all data groups, which must have loaded their snapshots. */
+    public void open(LogStore.Progress progress) throws IOException {
 
-    /**
-     * Opens the logs of all groups' topics. Each log is then reverted to the image of the newest group that has it. A
-     * log that ends earlier is damaged, unless it is incomplete, or released and so left to a newer group.
-     *
-     * @param incomplete the {@link DataSnapshot#incomplete} partitions of each data group's snapshot, by its number
-     */
-    public synchronized void open(
-            Collection<DataGroupImage> groups, Map<Integer, Set<PartitionId>> incomplete, LogStore.Progress progress)
-            throws IOException {
-        var mayBeShort = new LinkedHashMap<PartitionId, OffsetRange>();
-        var newest = new HashMap<TopicId, DataGroupImage.Placed>();
-        var offsets = new HashMap<PartitionId, OffsetRange>();
-        // A data group also claims the partitions that it has released. Otherwise an older snapshot of the previous
-        // owner would truncate the log, and nothing would write those records again.
-        groups.forEach(group -> take(group, group.partitions()));
+        var groups = claims.images();
+        var topics = new HashMap<TopicId, DataGroupImage.Placed>();
+        var newest = new HashMap<PartitionId, Claim>();
         for (var group : groups) {
-            var lacking = incomplete.getOrDefault(group.group(), Set.of());
-            group.partitions().filter(id -> holds(group, id)).forEach(id -> {
-                var state = group.partition(id);
-                (state.released() || lacking.contains(id) ? mayBeShort : offsets).put(id, state.offsets());
-            });
             for (var placed : group.topics()) {
-                hold(placed.topic().id(), group.group());
-                markIfDeleted(placed.topic().id(), placed.metadataIndex());
-                newest.merge(placed.topic().id(), placed, BinaryOperator.maxBy(BY_PARTITIONS_AND_AGE));
+
+                topics.merge(placed.topic().id(), placed, BinaryOperator.maxBy(BY_PARTITIONS_AND_AGE));
             }
+            group.partitions()
+                    .filter(id -> claims.isNewest(group, id))
+                    .forEach(id -> newest.put(id, claims.of(group, id, Basis.SYNCED)));
         }
-        newest.keySet().removeAll(ending);
-        store.openAll(newest.values().stream().map(DataGroupImage.Placed::topic).toList(), offsets, progress)
+
+        store.openAll(topics.values().stream().map(DataGroupImage.Placed::topic).toList(), newest, progress)
                 .forEach(offline::fail);
-        mayBeShort.forEach((id, expected) -> {
-            var placed = newest.get(id.topicId());
-            try {
-                if (placed != null) {
-                    var _ = store.reopen(placed.topic(), id, expected);
-                }
-            } catch (IOException | RuntimeException e) {
-                offline.fail(id, e);
+        // The newest claim comes first: an earlier one must not cut the records of a later one that has no manifest
+        // yet.
+        for (boolean isNewest : List.of(true, false)) {
+            for (var group : groups) {
+                var partitions = group.partitions()
+                        .filter(id -> claims.isNewest(group, id) == isNewest)
+                        .toList();
+                store.forEach(partitions, id -> settle(group, id, Basis.SYNCED));
             }
+        }
+        groups.forEach(group -> group.topics().forEach(placed -> configure(group, placed.topic())));
+    }
+
+    /** Sweeps the logs that an earlier process has left too, from now on. Call it when the node has caught up. */
+    public void sweepLeftovers() throws IOException {
+        store.leftovers().forEach(id -> givenUp.putIfAbsent(id, -1));
+        sweep();
+    }
+
+    /** Gives a data group's configs of a topic to the logs that no later data group has taken over, online or not. */
+    void configure(DataGroupImage group, TopicState topic) {
+        store.place(
+                        topic,
+                        group.partitionsOf(topic).filter(id -> holds(group, id)).toList())
+                .forEach(offline::fail);
+    }
+
+    /** Settles an online log for a data group's state. It goes offline if it lacks records, or has discarded ones. */
+    void settle(DataGroupImage group, PartitionId id, Basis basis) {
+        var _ = orOffline(id, () -> {
+            if (settleForCopy(group, id, basis)) {
+                throw new LaggingLogException(
+                        log(id).endOffset(), group.partition(id).endOffset());
+            }
+            return write(group, id, log -> LogEffects.refuseLost(log, group.partition(id)));
         });
-        // Each log gets the configs of its owner. Another data group may have configs that were reverted before the
-        // owner learned of them.
-        for (var group : groups) {
-            for (var placed : group.topics()) {
-                store.configure(
-                        placed.topic(),
-                        group.partitionsOf(placed.topic())
-                                .filter(id -> holds(group, id))
-                                .toList());
+    }
+
+    /** Like {@link #settle}, but a log that lacks records stays online. Returns whether the caller has to copy them. */
+    boolean settleForCopy(DataGroupImage group, PartitionId id, Basis basis) {
+        return orOffline(id, () -> {
+            var fate = store.settle(group.topic(id.topicId()).orElseThrow().topic(), id, claims.of(group, id, basis));
+            if (fate.finding() == Finding.SUPERSEDED && !group.partition(id).released() && claims.isNewest(group, id)) {
+                throw new LaggingLogException(fate.owner());
             }
-        }
+            return fate.action() == LogFate.Action.COPY;
+        });
     }
 
     /**
-     * Marks a topic as ending if it has been deleted. {@code metadataIndex} is the index at which a data group learned
-     * of the topic.
+     * Runs an operation on a log if the log is online and the data group is its owner, and returns whether it has run.
      */
-    synchronized void markIfDeleted(TopicId topic, long metadataIndex) {
-        if (deleted.has(topic, metadataIndex)) {
-            ending.add(topic);
-        }
-    }
-
-    /**
-     * Ends the replay after the node has caught up. If a topic is not deleted after all, its partitions are offline
-     * until their logs are copied from the leader. Logs on disk without a topic are moved away.
-     *
-     * @param topics the groups' topics
-     * @param isLive whether the metadata has a topic
-     */
-    public synchronized void endReplay(Collection<TopicState> topics, Predicate<TopicId> isLive) throws IOException {
-        deleted = DeletedTopics.NONE;
-        for (var topic : topics) {
-            if (isLive.test(topic.id()) && ending.contains(topic.id())) {
-                topic.partitions()
-                        .forEach(id -> offline.fail(id, new IOException("its log was not opened at the start")));
-                ending.remove(topic.id());
+    boolean write(DataGroupImage group, PartitionId id, Work work) throws IOException {
+        return locked(id, () -> {
+            var log = online(id)
+                    .filter(found ->
+                            found.owner().is(group.group(), group.generation(id).number()));
+            if (log.isEmpty() || group.partition(id).released()) {
+                return false;
             }
+            work.on(log.get());
+            return true;
+        });
+    }
+
+    /** Applies an effect of an entry; {@code group} is the state after that entry. */
+    void apply(DataGroupImage group, LogEffect.OnPartition effect) {
+        var id = effect.partition();
+        if (!orOffline(id, () -> write(group, id, log -> LogEffects.run(log, effect)))) {
+            // The group's next snapshot names records that the log may lack, so the manifest has to show why.
+            settle(group, id, Basis.REPLICATED);
         }
-        store.removeStrays(holders.keySet());
     }
 
-    /** Opens a group's partitions of a topic. Each log has the configs of the group that owns it, online or not. */
-    synchronized void place(DataGroupImage group, TopicState topic, List<PartitionId> partitions) {
-        hold(topic.id(), group.group());
-        var own = partitions.stream().filter(id -> holds(group, id)).toList();
-        store.configure(topic, own);
-        if (ending.contains(topic.id())) {
-            return;
-        }
-        var online = own.stream().filter(id -> !offline.contains(id)).toList();
-        store.place(topic, online).forEach(offline::fail);
-    }
-
-    /**
-     * Drops a topic for a group. Its records stay on disk until a snapshot without the topic is written, because a
-     * restart from the previous one needs them.
-     */
-    synchronized void drop(int group, TopicState topic) {
-        dropped.computeIfAbsent(group, _ -> new HashMap<>()).put(topic.id(), topic);
-    }
-
-    /** The dropped topics of a group that a snapshot taken now no longer includes. */
-    synchronized List<TopicState> deletable(int group) {
-        return List.copyOf(dropped.getOrDefault(group, Map.of()).values());
-    }
-
-    /**
-     * Deletes the logs of a data group that this node leaves. Nothing applies its entries any more.
-     *
-     * @param needed whether another data group on this node needs the log of a partition that it has not taken over
-     *     yet, or has handed over after its newest snapshot
-     */
-    public synchronized void leave(DataGroupImage group, Predicate<PartitionId> needed) throws IOException {
-        delete(group.group(), deletable(group.group()));
-        dropped.remove(group.group());
-
-        for (var placed : group.topics()) {
-            var topic = placed.topic();
-            var groups = holders.getOrDefault(topic.id(), new HashSet<>());
-            groups.remove(group.group());
-            var partitions = group.partitionsOf(topic)
-                    .filter(id -> holds(group, id) && !needed.test(id))
-                    .toList();
-            // The claims remain while another data group has the topic, because an older, lagging data group must not
-            // write to the deleted logs.
-            if (groups.isEmpty() && topic.partitions().noneMatch(needed)) {
-                topic.partitions().forEach(owners::remove);
-                holders.remove(topic.id());
-                // The logs are removed explicitly even if the metadata lacks the topic, since a recovery may have lost
-                // its creation.
-                store.remove(topic, topic.partitions().toList());
-                store.remove(topic, store.stored(topic));
-                if (store.stored(topic).isEmpty()) {
-                    store.delete(topic);
+    /** Makes the next flush store that a log lacks records, if it is still offline. */
+    void markIncomplete(PartitionId id) {
+        try {
+            var _ = locked(id, () -> {
+                if (isOffline(id)) {
+                    store.markIncomplete(id);
                 }
-            } else {
-                store.remove(topic, partitions);
-            }
-            offline.forget(partitions);
+                return true;
+            });
+        } catch (IOException | RuntimeException e) {
+            // The log is damaged or can't be written. The next start reports that too.
         }
     }
 
-    /** Deletes logs that no data group on this node has. */
-    public synchronized void remove(TopicState topic, List<PartitionId> partitions) throws IOException {
-        partitions.forEach(owners::remove);
-        store.remove(topic, partitions);
-        offline.forget(partitions);
+    /** A step for one log; its result has the meaning that the caller gives it. */
+    @FunctionalInterface
+    interface Step {
+        boolean run() throws IOException;
     }
 
-    /** Deletes topics after a snapshot of the group without them is on disk. */
-    synchronized void delete(int group, List<TopicState> topics) throws IOException {
-        for (var topic : topics) {
-            // The node may have left the group while the snapshot was being written.
-            var mine = dropped.getOrDefault(group, new HashMap<>());
-            var groups = holders.get(topic.id());
-            if (mine.remove(topic.id()) != null && groups != null && groups.remove(group) && groups.isEmpty()) {
-                holders.remove(topic.id());
-                store.delete(topic);
-                offline.retain(id -> !id.topicId().equals(topic.id()));
-                topic.partitions().forEach(owners::remove);
-                ending.remove(topic.id());
-            }
+    /** Runs a step while no other thread writes or settles a partition's log. */
+    boolean locked(PartitionId id, Step step) throws IOException {
+        var lock = locks.get(Math.floorMod(id.hashCode(), LOCKS));
+        lock.lock();
+        try {
+            return step.run();
+        } finally {
+            lock.unlock();
         }
+    }
+
+    /** Like {@link #locked} for an online log, which goes offline if the step fails. False for an offline log. */
+    private boolean orOffline(PartitionId id, Step step) {
+        var lock = locks.get(Math.floorMod(id.hashCode(), LOCKS));
+        lock.lock();
+        try {
+            return !isOffline(id) && step.run();
+        } catch (IOException | RuntimeException e) {
+            offline.fail(id, e);
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether no later generation has claimed a partition of a data group on this node, or is named by its log. */
+    private boolean holds(DataGroupImage group, PartitionId id) {
+        return claims.isNewest(group, id)
+                && store.replica(id)
+                        .filter(log -> group.has(id)
+                                && log.owner()
+                                        .supersedes(claims.of(group, id, Basis.REPLICATED)
+                                                .owner()))
+                        .isEmpty();
     }
 
     /**
-     * Runs an operation on a partition's log; if it fails, the partition goes offline. Does nothing for an offline
+     * Whether a data group is responsible for a partition's log, given its image, in which it may have released the
      * partition.
      */
-    void run(PartitionId partition, Work work) {
-        if (isOffline(partition)) {
-            return;
-        }
-        try {
-            work.on(log(partition));
-        } catch (IOException | RuntimeException e) {
-            offline.fail(partition, e);
-        }
-    }
-
-    /** Reopens the log of an offline partition. */
-    synchronized ReplicaLog reopen(TopicState topic, PartitionId partition, PartitionState state) throws IOException {
-        return store.reopen(topic, partition, state.offsets());
-    }
-
-    /** Whether every partition of this node has a log that is online. Thread-safe. */
-    public boolean noneOffline() {
-        return offline.isEmpty() && ending.isEmpty();
+    boolean owns(DataGroupImage group, PartitionId id) {
+        return !group.partition(id).released() && holds(group, id);
     }
 
     /**
-     * Whether a partition's replica on this node is offline, or has no log because its topic is about to be deleted.
+     * Notes partitions that a data group no longer has; {@code metadataIndex} is that of its last word about their
+     * topic.
      */
+    void giveUp(Stream<PartitionId> partitions, long metadataIndex) {
+        partitions.forEach(id -> givenUp.merge(id, MetadataIndex.epoch(metadataIndex), Math::max));
+    }
+
+    /** Ends the claims of a data group that this node leaves. Nothing applies its entries any more. */
+    public void leave(DataGroupImage group) {
+        claims.remove(group.group());
+        group.topics().forEach(placed -> giveUp(group.partitionsOf(placed.topic()), placed.metadataIndex()));
+    }
+
+    /**
+     * Settles the logs that no data group claims any more. Blocks on the disk.
+     *
+     * @throws IOException the last failure, after all logs were tried; the next call tries those that have failed again
+     */
+    public void sweep() throws IOException {
+        IOException failure = null;
+        for (var id : List.copyOf(givenUp.keySet())) {
+            // Removed before the claims are read: a data group that still has the partition adds it when it gives it
+            // up.
+            var knownIn = givenUp.remove(id);
+            if (knownIn == null) {
+                continue;
+            }
+            try {
+                if (locked(id, () -> claims.isApplied(id) || (!claims.isSaved(id) && settleUnclaimed(id, knownIn)))) {
+                    continue;
+                }
+            } catch (IOException e) {
+                failure = e;
+            }
+            givenUp.merge(id, knownIn, Math::max);
+        }
+        offline.retain(claims::isApplied);
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /** Returns whether the log needs no further sweep. */
+    private boolean settleUnclaimed(PartitionId id, int knownIn) throws IOException {
+        var listing = listings.listing(id);
+        int epoch = listings.epoch();
+        var fate = store.settle(
+                id, claims.none(listing == Listing.UNKNOWN && knownIn >= epoch ? Listing.DELETED : listing, epoch));
+        return fate.action() == LogFate.Action.DELETE || fate.finding() == Finding.ORPHAN;
+    }
+
+    /** Whether every partition of this node has a log that is online. */
+    public boolean noneOffline() {
+        return offline.isEmpty();
+    }
+
+    /** Whether a partition's replica on this node is offline. */
     boolean isOffline(PartitionId partition) {
-        return offline.contains(partition) || isEnding(partition);
+        return offline.contains(partition);
     }
 
-    /** Whether a partition's topic is about to be deleted by the replay. */
-    boolean isEnding(PartitionId partition) {
-        return ending.contains(partition.topicId());
-    }
-
-    /** The log of a partition if its group has opened it and it is online. Thread-safe. */
+    /** The log of a partition if its group has opened it and it is online. */
     public Optional<ReplicaLog> online(PartitionId partition) {
         return isOffline(partition) ? Optional.empty() : store.replica(partition);
     }
@@ -409,17 +363,17 @@ public final class Replicas {
      *
      * @throws IllegalStateException if it is not open
      */
-    public ReplicaLog log(PartitionId partition) {
+    ReplicaLog log(PartitionId partition) {
         return store.replica(partition)
                 .orElseThrow(() -> new IllegalStateException("no log for the open partition " + partition));
     }
 
-    /** The known damage of a partition's log, online or not. Thread-safe. */
+    /** The known damage of a partition's log, online or not. */
     Optional<String> damage(PartitionId partition) {
         return store.replica(partition).flatMap(ReplicaLog::damage);
     }
 
-    /** Whether this node has a replica of a partition that is offline, or is known to be damaged. Thread-safe. */
+    /** Whether this node has a replica of a partition that is offline, or is known to be damaged. */
     public boolean isDamaged(PartitionId partition) {
         return offline.contains(partition) || damage(partition).isPresent();
     }
@@ -432,10 +386,5 @@ public final class Replicas {
     /** The underlying store. */
     public ReplicaStore store() {
         return store;
-    }
-
-    private void hold(TopicId topic, int group) {
-        dropped.getOrDefault(group, new HashMap<>()).remove(topic);
-        holders.computeIfAbsent(topic, _ -> new HashSet<>()).add(group);
     }
 }

@@ -1,14 +1,12 @@
 package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.daemon.core.metadata.MetadataIndex;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.LogClaims;
 import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,77 +36,58 @@ final class SnapshotInstaller {
 
     /** Brings the partition logs and the image to the state {@code target}. */
     void install(DataGroupImage target, RaftGroupMachine.Source leader) throws IOException {
-        var known = newest.get();
         if (beforeInstall == null) {
-            beforeInstall = known;
+            beforeInstall = newest.get();
         }
-
-        replicas.take(
-                target, target.partitions().filter(id -> !target.partition(id).released()));
-        var continued = target.partitions()
-                .filter(id -> !known.has(id) && continuesLog(target, id))
-                .collect(Collectors.toSet());
         replace(target);
-        var own = target.partitions().filter(id -> replicas.owns(target, id)).toList();
-        // An earlier process may have left records of a partition that is new to this replica. Its log was not
-        // recovered, so it is emptied.
-        own.stream()
-                .filter(id -> !known.has(id) && !continued.contains(id))
-                .forEach(id -> replicas.run(id, log -> log.revertTo(0)));
-
-        for (var id : own) {
+        var own = target.partitions()
+                .filter(id -> !target.partition(id).released())
+                .toList();
+        var lagging = own.stream()
+                .filter(id -> replicas.settleForCopy(target, id, LogClaims.Basis.REPLICATED))
+                .toList();
+        // The manifests say so first, because the leader may be lost with all other copies of what a start would
+        // truncate.
+        replicas.store().flush(lagging).forEach(replicas.offline()::fail);
+        for (var id : lagging) {
             copy(id, target, leader);
         }
         publish.accept(target);
+        own.forEach(id -> replicas.settle(target, id, LogClaims.Basis.REPLICATED));
         beforeInstall = null;
         target.partitions().forEach(signals::fire);
     }
 
-    /**
-     * Whether the existing log of a partition can be continued. That requires that an earlier data group, whose
-     * snapshot may still include the records, has opened the log on this node. The records equal the leader's, unless a
-     * recovery may have reused their offsets.
-     */
-    private boolean continuesLog(DataGroupImage target, PartitionId id) {
-        var generation = target.generation(id);
-        return generation.number() > 0
-                && generation.recoveries().isEmpty()
-                && !MetadataIndex.isAfterRecovery(
-                        target.topic(id.topicId()).orElseThrow().metadataIndex())
-                && replicas.online(id).isPresent();
-    }
-
-    /** Drops the topics that the target image lacks, and opens the topics that it has. */
+    /** Drops the topics and partitions that the target image lacks, and opens those that it has. */
     private void replace(DataGroupImage target) {
-        for (var placed : List.copyOf(newest.get().topics())) {
-            if (target.topic(placed.topic().id()).isEmpty()) {
-                var topic = placed.topic();
-                publish.accept(newest.get().without(topic.id()));
-                replicas.drop(target.group(), topic);
-                newest.get().partitionsOf(topic).forEach(signals::fire);
-            }
+        var before = newest.get();
+        var next = before;
+        for (var placed : before.topics()) {
+            next = target.topic(placed.topic().id()).isEmpty()
+                    ? next.without(placed.topic().id())
+                    : next;
         }
         for (var placed : target.topics()) {
-            replicas.place(
-                    target, placed.topic(), target.partitionsOf(placed.topic()).toList());
-            publish.accept(newest.get().with(placed.topic(), placed.metadataIndex()));
+            next = next.with(placed.topic(), placed.metadataIndex());
+        }
+        publish.accept(next);
+        target.topics().forEach(placed -> replicas.configure(target, placed.topic()));
+        for (var placed : before.topics()) {
+            var gone = before.partitionsOf(placed.topic())
+                    .filter(id -> !target.has(id))
+                    .toList();
+            replicas.giveUp(
+                    gone.stream(),
+                    target.topic(placed.topic().id()).orElse(placed).metadataIndex());
+            gone.forEach(signals::fire);
         }
     }
 
     private void copy(PartitionId id, DataGroupImage target, RaftGroupMachine.Source leader) throws IOException {
-        // A later data group may have taken over this partition while the other partitions were copied.
-        if (replicas.isOffline(id) || !replicas.owns(target, id)) {
-            return;
-        }
         try {
-            new CatchUp(leader, id).run(replicas.log(id), target.partition(id));
-            LogEffects.refuseLost(replicas.log(id), target.partition(id));
+            new CatchUp(leader, id, target.generation(id).history())
+                    .run(work -> replicas.write(target, id, work), target.partition(id));
         } catch (CatchUp.UnreachableException e) {
-            try {
-                replicas.store().copyInterrupted();
-            } catch (IOException unnoted) {
-                e.addSuppressed(unnoted);
-            }
             throw e;
         } catch (IOException | RuntimeException e) {
             replicas.offline().fail(id, e);
@@ -125,16 +104,7 @@ final class SnapshotInstaller {
         publish.accept(before);
         // Entries up to the copied offsets will be applied again, each with the end offset it had on the other
         // nodes.
-        before.partitions()
-                .filter(id -> replicas.owns(before, id))
-                .forEach(id -> replicas.run(id, log -> {
-                    long end = before.partition(id).endOffset();
-                    if (log.endOffset() < end) {
-                        // The installation had dropped the topic, and its log is deleted.
-                        throw new IOException("its records from offset " + log.endOffset() + " are missing");
-                    }
-                    log.revertTo(end);
-                }));
+        before.partitions().forEach(id -> replicas.settle(before, id, LogClaims.Basis.REPLICATED));
         beforeInstall = null;
     }
 }

@@ -4,8 +4,6 @@ import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.apply.ClusterMachine;
 import io.takhin.daemon.cluster.apply.DataGroup;
-import io.takhin.daemon.cluster.apply.DeletedTopics;
-import io.takhin.daemon.cluster.apply.LaterCommands;
 import io.takhin.daemon.cluster.apply.MetadataGroup;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
@@ -13,26 +11,21 @@ import io.takhin.daemon.cluster.node.NodeEnvironment;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.node.RaftGroupStore;
 import io.takhin.daemon.core.metadata.ClusterControl;
-import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.core.replica.DataSnapshot;
-import io.takhin.daemon.file.NodeVolumes;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.port.FaultHandler;
+import io.takhin.daemon.port.NodeTime;
 import io.takhin.daemon.port.log.LogStore;
-import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.raft.apply.AppliedState;
 import io.takhin.raft.apply.RaftGroupEvents;
 import io.takhin.raft.apply.RaftGroupStateMachine;
-import io.takhin.raft.file.RaftFiles;
 import io.takhin.raft.snapshot.Snapshot;
 import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The replicas of all Raft groups on this node, and the partition logs that they share. */
@@ -43,9 +36,13 @@ public final class RaftGroupReplicas {
     private final IntFunction<RaftGroupReplica<DataGroup>> factory;
     private final Replicas replicas;
     private final Signals signals;
-    private final Path metadataLog;
+
     private final RaftGroupStore store;
     private final FaultHandler faults;
+    private final NodeTime time;
+
+    /** Until when the partition logs may have the last copy of entries that an only replica has lost. */
+    private volatile long lostEntriesUntilNanos;
 
     /** Creates the replicas without state; {@link #restore} loads it. */
     public RaftGroupReplicas(
@@ -56,9 +53,13 @@ public final class RaftGroupReplicas {
             RaftGroupEvents events) {
         this.store = environment.store(ids);
         this.faults = ports.faults();
+        this.time = environment.time();
+        this.lostEntriesUntilNanos = time.nanoTime();
         this.signals = new Signals(environment.time());
         this.replicas = new Replicas(
                 ports.logs(),
+                options.clusterId(),
+                options.nodeId(),
                 () -> metadata()
                         .machine()
                         .newest()
@@ -69,7 +70,7 @@ public final class RaftGroupReplicas {
                 ports.space()::hasRoomFor);
         replicas.offline().onChange(signals::leadershipChanged);
         replicas.offline().useClock(environment.time()::nanoTime);
-        this.metadataLog = RaftFiles.log(NodeVolumes.raft(options.directory()), ids.metadata());
+
         this.metadata = group(
                 ids.metadata(),
                 new MetadataGroup(ports.metadata(), ports.rules(), ports.faults()),
@@ -93,7 +94,7 @@ public final class RaftGroupReplicas {
         return factory.apply(number);
     }
 
-    private static <M extends ClusterMachine> RaftGroupReplica<M> group(
+    private <M extends ClusterMachine> RaftGroupReplica<M> group(
             UUID id,
             M machine,
             RaftOptions options,
@@ -102,7 +103,7 @@ public final class RaftGroupReplicas {
             RaftGroupEvents events) {
         var name = ids.name(id);
         var threads = environment.threads();
-        var time = environment.time();
+
         var snapshotter = new Snapshotter(
                 name,
                 environment.store(ids).snapshots(id),
@@ -119,47 +120,46 @@ public final class RaftGroupReplicas {
         return new RaftGroupReplica<>(machine, snapshotter, states);
     }
 
-    /** Restores logs and metadata from the newest snapshots. Ratis replays the entries after them. */
-    public void restore(LogStore.Progress progress) throws IOException {
-        var found = recover(metadata);
+    /**
+     * Restores logs and metadata from the newest snapshots. Ratis replays the entries after them.
+     *
+     * @param recovers whether this start is a part of a recovery
+     */
+    public void restore(boolean recovers, LogStore.Progress progress) throws IOException {
+        var found = metadata.snapshotter().open();
+        boolean isDamaged = recover(metadata, found);
         if (found.isPresent()) {
             metadata.machine().resume(found.get());
         } else {
             metadata.machine().clear();
         }
-        var later = LaterCommands.read(metadata.machine().newest(), metadataLog);
-        var snapshots = new LinkedHashMap<DataGroup, DataSnapshot>();
         for (var group : data) {
-            recover(group).ifPresent(snapshot -> snapshots.put(group.machine(), DataGroup.read(snapshot.body())));
+            var snapshot = group.snapshotter().open();
+            isDamaged |= recover(group, snapshot);
+            snapshot.ifPresent(newest -> group.machine().load(newest.at().index(), newest.body()));
         }
-        boolean lastCopy = false;
         for (var group : stateMachines()) {
-            lastCopy |= store.mayHaveLastCopy(group.id());
+            if (store.mayHaveLastCopy(group.id())) {
+                lostEntriesUntilNanos = time.nanoTime() + Duration.ofDays(1).toNanos();
+            }
         }
-        if (lastCopy) {
-            replicas.store().keepTruncated(true);
-        }
-        replicas.expect(DeletedTopics.of(metadata.machine().newest(), later));
-        var images = new LinkedHashMap<DataGroup, DataGroupImage>();
-        snapshots.forEach((group, snapshot) -> images.put(group, snapshot.image()));
-        replicas.open(
-                images.values(),
-                snapshots.values().stream().collect(Collectors.toMap(DataSnapshot::group, DataSnapshot::incomplete)),
-                progress);
-        replicas.store().follow(RemovalRule.always(RemovalRule.Need.MAY_BE_LAST_COPY));
-        images.forEach(DataGroup::load);
-        // The replay and a recovery remove records too. Those are kept only if they may be the last copy; otherwise
-        // their space is needed for copying from other replicas.
-        replicas.store().keepTruncated(lastCopy);
+        // The records after the snapshots may be the last copy of entries that are lost.
+        var need = recovers || isDamaged || mayHaveLostEntries() ? RecoveryNeed.KEPT : RecoveryNeed.MAY_BE_LAST_COPY;
+        replicas.store().follow(_ -> need);
+        replicas.open(progress);
     }
 
-    private Optional<Snapshot> recover(RaftGroupReplica<?> group) throws IOException {
-        var snapshot = group.snapshotter().open();
-        store.recover(group.states().id(), snapshot).ifPresent(damage -> {
-            faults.raftFileDamaged(group.states().name(), damage);
-            // The records after the snapshots may be the last copy of lost entries.
-            replicas.store().keepTruncated(true);
-        });
+    /**
+     * Whether the partition logs may have the last copy of entries that an only replica has lost within the last day.
+     */
+    public boolean mayHaveLostEntries() {
+        return time.nanoTime() - lostEntriesUntilNanos < 0;
+    }
+
+    /** Prepares the files of a Raft group, and returns whether its Raft log was damaged. */
+    private boolean recover(RaftGroupReplica<?> group, Optional<Snapshot> snapshot) throws IOException {
+        var damage = store.recover(group.states().id(), snapshot);
+        damage.ifPresent(found -> faults.raftFileDamaged(group.states().name(), found));
         try {
             group.snapshotter()
                     .repair()
@@ -169,7 +169,7 @@ public final class RaftGroupReplicas {
             faults.raftFileDamaged(
                     group.states().name(), "the copy of its snapshot can't be written (" + e.getMessage() + ")");
         }
-        return snapshot;
+        return damage.isPresent();
     }
 
     RaftGroupReplica<MetadataGroup> metadata() {

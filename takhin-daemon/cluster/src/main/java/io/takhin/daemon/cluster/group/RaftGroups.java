@@ -92,7 +92,7 @@ public final class RaftGroups {
 
         this.replicas = replicas.replicas();
         this.signals = replicas.signals();
-        this.replicas.setMovableTest(topic -> image().topic(topic).isPresent());
+
         this.replicas.offline().replicatedIf(this::isReplicated);
         this.replicas.lossAcceptedIf(id -> image().topic(id.topicId())
                 .filter(topic -> id.partition() < topic.partitionCount())
@@ -272,15 +272,10 @@ public final class RaftGroups {
 
     /** Completes the startup of the replicas. Call it once, after the node has caught up. Blocks. */
     public void endReplay() {
-        var image = image();
-        var topics = data.values().stream()
-                .flatMap(group -> group.machine().image().topics().stream())
-                .map(DataGroupImage.Placed::topic)
-                .toList();
         try {
-            replicas.endReplay(topics, id -> image.topic(id).isPresent());
+            replicas.sweepLeftovers();
         } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("Could not move away logs without a topic");
+            LOG.atWarn().setCause(e).log("Could not look for logs without a topic");
         }
     }
 
@@ -288,10 +283,5 @@ public final class RaftGroups {
     public void maintain() {
         metadata.maintenance().expire();
         data.values().forEach(DataGroupMember::maintain);
-    }
-
-    /** Whether any replica on this node {@linkplain DataGroup#needsLog needs a partition's log}. */
-    public boolean needsLog(PartitionId id) {
-        return data.values().stream().anyMatch(group -> group.machine().needsLog(id));
     }
 }

@@ -27,7 +27,7 @@ import java.util.Optional;
  * that includes the release. That syncs the partition logs, which is needed because the target's Raft log will not
  * contain the earlier records. Third, the target is raised to the cluster's feature level and commits {@code Adopt}
  * with that state, omitting topics that have been deleted meanwhile, and a majority of it takes a snapshot too, because
- * a node that restarts discards logs that no snapshot names. Last, the caller proposes {@code EndHandoverStep}, which
+ * only then is it certain that these nodes have all records. Last, the caller proposes {@code EndHandoverStep}, which
  * directs clients to the target and lets the source forget the partitions.
  *
  * <p>A large handover step has a {@code Release} and an {@code Adopt} for each of its {@link HandoverStep#parts}.
@@ -101,10 +101,14 @@ public record HandoverRunner(DataGroups groups) {
                                     metadataIndex,
                                     state.partitions())))
                     .toList();
-            index = groups.command(step.to(), new DataCommand.Adopt(adopted)).index();
+            index = groups.command(
+                            step.to(),
+                            new DataCommand.Adopt(
+                                    adopted,
+                                    source.isAbandoned() ? source.nodes().getFirst() : null))
+                    .index();
         }
-        // The source forgets the partitions after this step, and a restarting node discards logs that no snapshot
-        // names.
+        // The source forgets the partitions after this step, so a majority of the target must have their records.
         groups.awaitSnapshot(step.to(), index);
         return new MetadataCommand.EndHandoverStep(step);
     }

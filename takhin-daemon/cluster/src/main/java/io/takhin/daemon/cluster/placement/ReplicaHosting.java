@@ -12,8 +12,9 @@ import io.takhin.daemon.cluster.status.LeaderReports;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.placement.MemberSteps;
 import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.port.log.RemovalRule;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.retry.Retries;
+import io.takhin.daemon.retry.Retry;
 import io.takhin.raft.group.RaftNode;
 import io.takhin.raft.group.RaftReplica;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +56,7 @@ public final class ReplicaHosting {
 
     private final Retries<Integer> retries;
 
-    private final LeftoverRemoval leftovers;
+    private final Retry sweeps;
     private final LastCopies lastCopies;
 
     /** Whether the Raft logs of removed replicas may still be on disk. */
@@ -82,7 +82,7 @@ public final class ReplicaHosting {
         this.lastCopies = lastCopies;
         this.retries = new Retries<>(
                 number -> "open or remove the replica of " + RaftGroupIds.dataName(number), groups.time()::nanoTime);
-        this.leftovers = new LeftoverRemoval(groups, node.nodeId());
+        this.sweeps = new Retry("delete the logs that no data group has", groups.time()::nanoTime);
     }
 
     /**
@@ -99,7 +99,7 @@ public final class ReplicaHosting {
             retries.runIfDue(placement.group(), () -> {
                 var member = groups.data(placement.group());
                 if (member.isPresent() && isObsolete(member.get(), placement) && !hasLastCopy(member.get())) {
-                    leave(member.get(), placement);
+                    leave(member.get());
                 } else if (placement.has(node.nodeId())
                         && member.filter(RaftReplica::isStopped).isEmpty()) {
                     done.put(
@@ -111,12 +111,8 @@ public final class ReplicaHosting {
             });
         }
         placed = Map.copyOf(done);
-        leftovers.run();
+        sweeps.runIfDue(groups.replicas()::sweep);
         deleteRemoved();
-        groups.replicas()
-                .offline()
-                .retain(id -> groups.data().stream()
-                        .anyMatch(group -> group.machine().image().has(id)));
     }
 
     /**
@@ -124,7 +120,7 @@ public final class ReplicaHosting {
      * were never applied.
      */
     private void deleteRemoved() {
-        if (hasRemoved && lastCopies.of(null) == RemovalRule.Need.SPARE) {
+        if (hasRemoved && lastCopies.of(null) == RecoveryNeed.SPARE) {
             hasRemoved = false;
             try {
                 directories.deleteRemoved();
@@ -233,13 +229,8 @@ public final class ReplicaHosting {
                 .isPresent();
     }
 
-    /**
-     * Removes this node's replica of a data group. If the data group is still in use, the partition logs that a lagging
-     * replica needs are kept; {@link LeftoverRemoval} deletes them later.
-     */
-    private void leave(DataGroupMember member, DataGroupPlacement placement) throws IOException {
-        Predicate<PartitionId> keepsLog =
-                id -> !placement.isRetired() && !placement.isAbandoned() && groups.needsLog(id);
+    /** Removes this node's replica of a data group. The next sweep decides about its partition logs. */
+    private void leave(DataGroupMember member) throws IOException {
         if (!member.machine().copies().end()) {
             // A copy is still running. The next run tries again, after it has ended.
             return;
@@ -254,15 +245,7 @@ public final class ReplicaHosting {
         node.remove(member.id());
         hasRemoved = true;
         member.snapshotter().end();
-        // After a cancelled handover, the log that this group has taken over may be the last copy of the records.
-        groups.replicas()
-                .leave(
-                        member.machine().image(),
-                        id -> keepsLog.test(id)
-                                || groups.image()
-                                        .groupOf(id)
-                                        .flatMap(groups::data)
-                                        .isPresent());
+        groups.replicas().leave(member.machine().image());
         directories.delete(number);
         LOG.atInfo().addKeyValue("group", member.name()).log("This node has removed its replica of a data group");
     }

@@ -104,7 +104,7 @@ class ApplyFuzzTest {
                 }
                 assertEquals(one, other, text(entry));
             }
-            var loaded = DataSnapshot.of(one, java.util.Set.of()).image();
+            var loaded = DataSnapshot.of(one).image();
             assertEquals(one, loaded, () -> "a snapshot, seed " + SEED);
         }
     }

@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.apply;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
@@ -7,12 +9,15 @@ import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.BatchHeader;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataSnapshot;
+import io.takhin.daemon.port.Records;
+import io.takhin.daemon.port.log.Isolation;
+import io.takhin.daemon.port.log.ReadRequest;
+import io.takhin.daemon.port.log.ReplicaLog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +65,7 @@ final class CommittedHistory {
 
     private static String text(Object image) {
         var content = image instanceof DataGroupImage data
-                ? DataSnapshot.of(data, Set.of())
+                ? DataSnapshot.of(data)
                 : MetadataGroup.Content.of((MetadataImage) image);
         return new String(RecordJson.toBytes(content), StandardCharsets.UTF_8);
     }
@@ -105,14 +110,16 @@ final class CommittedHistory {
     }
 
     /** Fails unless a log has every batch from its start to its end. */
-    void complete(PartitionId partition, SimulatedFile file) {
-        var expected = batches.getOrDefault(partition, new TreeMap<>()).tailMap(0L);
-        var found = new TreeMap<Long, byte[]>();
-        file.batches().forEach(batch -> found.put(batch.base(), batch.bytes()));
-        for (var offset : expected.keySet()) {
-            boolean due = offset >= file.start() && offset < file.end();
-            check(!due || found.containsKey(offset), "partition " + partition + " has no records at offset " + offset);
-        }
+    void complete(PartitionId partition, ReplicaLog log) {
+        var expected = batches.getOrDefault(partition, new TreeMap<>());
+        expected.subMap(log.startOffset(), log.endOffset()).forEach((offset, bytes) -> {
+            var found = assertDoesNotThrow(() -> LargeBatch.start(
+                    Records.done(log.read(new ReadRequest(offset, 1, true, Isolation.READ_UNCOMMITTED)))
+                            .records()));
+            check(
+                    found.equals(ByteBuffer.wrap(bytes)),
+                    "partition " + partition + " has no records at offset " + offset);
+        });
     }
 
     static void check(boolean holds, String otherwise) {

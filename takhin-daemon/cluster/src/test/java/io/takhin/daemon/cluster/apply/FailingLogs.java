@@ -39,7 +39,7 @@ public final class FailingLogs {
                 var result = method.invoke(target, args);
                 return switch (method.getName()) {
                     case "replica" -> ((Optional<?>) result).map(log -> log((ReplicaLog) log));
-                    case "reopen" -> log((ReplicaLog) result);
+
                     default -> result;
                 };
             } catch (InvocationTargetException e) {

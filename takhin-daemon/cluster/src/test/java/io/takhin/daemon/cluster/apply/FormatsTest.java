@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -85,7 +84,7 @@ class FormatsTest {
                 var entry = SampleEntries.append().toBytes();
                 lines.add("append " + HexFormat.of().formatHex(SampleEntries.bytes(entry)));
                 image = DataMachine.apply(image, 1, ++index, entry.duplicate()).image();
-                lines.add("data-snapshot " + hex(index, RecordJson.toBytes(DataSnapshot.of(image, Set.of()))));
+                lines.add("data-snapshot " + hex(index, RecordJson.toBytes(DataSnapshot.of(image))));
             }
         }
         return lines;

@@ -28,8 +28,10 @@ import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.DataMachine;
 import io.takhin.daemon.core.replica.DataSnapshot;
+import io.takhin.daemon.core.replica.LogClaims;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.OffsetRange;
-import io.takhin.daemon.core.replica.PartitionState;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.port.RecordedFaults;
 import io.takhin.daemon.port.Records;
 import io.takhin.daemon.port.log.CopiedBatches;
@@ -37,11 +39,12 @@ import io.takhin.daemon.port.log.Isolation;
 import io.takhin.daemon.port.log.LogLoss;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.ReadRequest;
-import io.takhin.daemon.port.log.RemovalRule;
 import io.takhin.daemon.retry.Retry;
+import io.takhin.daemon.storage.Claims;
 import io.takhin.daemon.storage.DiskLogStore;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
+import io.takhin.daemon.storage.log.ManifestFile;
 import io.takhin.raft.LogPosition;
 import io.takhin.raft.apply.RaftGroupMachine;
 import io.takhin.raft.snapshot.OutdatedCaptureException;
@@ -63,7 +66,6 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -109,6 +111,7 @@ class ReplicaRecoveryTest {
         private final List<ByteBuffer> log = new ArrayList<>();
         private Optional<Snapshot> snapshot;
         private long logStart;
+        private LogClaims.Listing listing = LogClaims.Listing.UNKNOWN;
         private long roomBytes = Long.MAX_VALUE;
         private List<RaftGroupMachine.Source> peers = List.of();
 
@@ -124,16 +127,12 @@ class ReplicaRecoveryTest {
         private Node(String name, int number, Optional<Snapshot> newest) throws IOException {
             snapshot = newest;
             store = new DiskLogStore(StorageOptions.in(directory.resolve(name)), new KafkaTopicConfigRules(Map.of()));
-            replicas = new Replicas(logs.of(store), () -> 0, bytes -> bytes <= roomBytes);
-            replicas.open(
-                    newest.stream().map(one -> DataGroup.imageOf(one.body())).toList(),
-                    Map.of(
-                            number,
-                            newest.map(one -> DataGroup.read(one.body()).incomplete())
-                                    .orElse(Set.of())),
-                    (_, _) -> {});
+            replicas = new Replicas(logs.of(store), Claims.CLUSTER, 1, () -> 0, bytes -> bytes <= roomBytes);
             group = new DataGroup(number, replicas, new Signals(), faults);
             newest.ifPresent(one -> group.load(one.at().index(), one.body()));
+            replicas.open((_, _) -> {});
+            replicas.follow(_ -> listing);
+            store.follow(_ -> RecoveryNeed.SPARE);
             nodes.add(this);
         }
 
@@ -225,13 +224,13 @@ class ReplicaRecoveryTest {
         // Given
         var replicas = new Node("a").replicas;
         replicas.offline().fail(BROKEN, new IOException("it was not opened"));
-        replicas.place(DataGroupImage.empty(0), TOPIC, List.of(BROKEN));
+        replicas.configure(DataGroupImage.empty(0).with(TOPIC, 1), TOPIC);
 
         // When
-        var log = replicas.reopen(COMPACTED, BROKEN, PartitionState.EMPTY);
+        var _ = replicas.store().reopen(COMPACTED, BROKEN, Claims.replicated(OffsetRange.EMPTY));
 
         // Then
-        assertFalse(log.isCompacted());
+        assertFalse(replicas.log(BROKEN).isCompacted());
     }
 
     @ParameterizedTest
@@ -244,7 +243,7 @@ class ReplicaRecoveryTest {
             node.replicas.store().close();
             node = new Node("a");
         }
-        node.replicas.store().follow(RemovalRule.always(RemovalRule.Need.KEPT));
+        node.replicas.store().follow(_ -> RecoveryNeed.KEPT);
         var again = new HandoverStep(0, 1, List.of(GOOD), 1000, true).handedOver(TOPIC, 1);
 
         // When
@@ -262,16 +261,15 @@ class ReplicaRecoveryTest {
     @Test
     void aLaggingGroupDoesNotConfigureALogThatItHasHandedOver() throws IOException {
         // Given
-        var replicas = node("a").replicas;
-        var handedOver = new HandoverStep(0, 1, List.of(GOOD), 1000).handedOver(TOPIC, 0);
-        var adoption = new DataCommand.Adopt(List.of(new DataSnapshot.Topic(handedOver, 8, List.of())));
-        replicas.take(DataMachine.command(DataGroupImage.empty(1), 0, adoption).image(), Stream.of(GOOD));
+        var node = node("a");
+        takeOver(node, GOOD);
 
         // When
-        replicas.place(DataGroupImage.empty(0), COMPACTED, List.of(GOOD));
+        node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(COMPACTED, 8)));
 
         // Then
-        assertFalse(replicas.log(GOOD).isCompacted());
+        assertFalse(node.replicas.log(GOOD).isCompacted());
+        assertTrue(node.replicas.log(BROKEN).isCompacted());
     }
 
     @Test
@@ -959,7 +957,7 @@ class ReplicaRecoveryTest {
         var offsets = new ArrayList<Long>();
         for (long next = node.replicas.log(BROKEN).startOffset(); next < node.end(BROKEN); ) {
             for (var batch : MemoryRecords.readableRecords(
-                            new CatchUp(source(node), BROKEN).records(next).bytes())
+                            new CatchUp(source(node), BROKEN, -1).records(next).bytes())
                     .batches()) {
                 batch.forEach(record -> offsets.add(record.offset()));
                 next = batch.nextOffset();
@@ -1019,7 +1017,7 @@ class ReplicaRecoveryTest {
         };
 
         // When
-        var batches = new CatchUp(source, BROKEN).validRecords();
+        var batches = new CatchUp(source, BROKEN, -1).validRecords();
 
         // Then
         assertEquals(batch.remaining(), batches.from(0).bytes().remaining());
@@ -1075,14 +1073,14 @@ class ReplicaRecoveryTest {
     void aGroupThatLagsDoesNotWriteTheLogThatANewerGroupHasTakenOverAndDeleted() throws IOException {
         // Given: a partition was split off and has moved away, before its first group has applied the release here
         var node = node("a");
-        node.replicas.leave(takeOver(node).image(), _ -> false);
+        node.replicas.leave(takeOver(node).image());
 
         // When
         node.append(BROKEN, Records.batch("one"));
 
         // Then
-        assertTrue(node.replicas.noneOffline());
-        assertEquals(Optional.empty(), node.store.replica(BROKEN));
+        assertTrue(node.replicas.isOffline(BROKEN));
+        assertEquals(0, node.replicas.log(BROKEN).endOffset());
     }
 
     @Test
@@ -1093,7 +1091,8 @@ class ReplicaRecoveryTest {
         var child = takeOver(node);
 
         // When
-        node.replicas.leave(child.image(), BROKEN::equals);
+        node.replicas.leave(child.image());
+        node.replicas.sweep();
 
         // Then
         assertEquals(1, node.end(BROKEN));
@@ -1105,7 +1104,7 @@ class ReplicaRecoveryTest {
         var node = node("a");
         node.apply(DataGroup.toBytes(new DataCommand.DropTopic(TOPIC.id(), 8)));
         var captured = node.group.capture();
-        node.replicas.leave(node.group.image(), _ -> false);
+        node.replicas.leave(node.group.image());
 
         // Then
         assertDoesNotThrow(captured::durable);
@@ -1133,10 +1132,10 @@ class ReplicaRecoveryTest {
         // When
         try (var store =
                 new DiskLogStore(StorageOptions.in(directory.resolve("a")), new KafkaTopicConfigRules(Map.of()))) {
-            var replicas = new Replicas(store);
-            var images = List.of(first, child.image());
-            replicas.open(images, Map.of(), (_, _) -> {});
-            images.forEach(image -> new DataGroup(image.group(), replicas, new Signals(), faults).load(image));
+            var replicas = new Replicas(store, Claims.CLUSTER, 1, () -> 0, _ -> true);
+            List.of(first, child.image())
+                    .forEach(image -> new DataGroup(image.group(), replicas, new Signals(), faults).load(image));
+            replicas.open((_, _) -> {});
 
             // Then
             assertEquals(2, replicas.log(BROKEN).endOffset());
@@ -1201,6 +1200,97 @@ class ReplicaRecoveryTest {
         assertEquals(1, node.end(last));
     }
 
+    @Test
+    void aLogOfAnotherClusterIsDamageAndIsReplacedFromAPeer() throws IOException {
+        // Given
+        var before = filled("a", TOPIC);
+        var node = restart(before, () -> {
+            var file = new ManifestFile(BROKEN, files("a"));
+            Files.write(
+                    file.path(), file.toBytes(file.read().orElseThrow().with(LogOwner.of("restored", TOPIC, 0, 7))));
+        });
+        var problem = node.replicas.offline().problem(BROKEN).orElse("");
+
+        // When
+        node.peers = List.of(source(filled("b", TOPIC)));
+        node.group.recover(node);
+
+        // Then
+        assertTrue(problem.endsWith("belongs to another cluster"), problem);
+        assertEquals(range(0, 20), offsets(node));
+        assertEquals(List.of("orders-0"), faults.repaired());
+        assertEquals(
+                1, directory.resolve("a/.trash").toFile().list((_, name) -> name.startsWith("stray-orders-0")).length);
+    }
+
+    @Test
+    void aPeerThatHasNotLearnedOfARecoveryIsNoSource() throws IOException {
+        // Given
+        var copy = new CatchUp(source(filled("b", TOPIC)), BROKEN, 1000);
+
+        // When, Then
+        assertThrows(IOException.class, copy::requirePresent);
+        assertThrows(IOException.class, () -> copy.records(0));
+        assertEquals(0, copy.validRecords().from(0).bytes().remaining());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLogWithoutATopicIsReportedAndKeptOnlyIfTheMetadataWasRecoveredSince(boolean recovered) throws IOException {
+        // Given: no snapshot names the log
+        var before = filled("a", TOPIC);
+        before.store.close();
+        nodes.remove(before);
+        var node = new Node("a");
+        node.replicas.follow(new Listings() {
+            @Override
+            public LogClaims.Listing listing(PartitionId partition) {
+                return LogClaims.Listing.UNKNOWN;
+            }
+
+            @Override
+            public int epoch() {
+                return recovered ? 1 : 0;
+            }
+        });
+
+        // When
+        node.replicas.sweepLeftovers();
+
+        // Then
+        assertEquals(recovered, node.store.orphans().isPresent());
+        assertEquals(recovered, Files.exists(files("a")));
+        assertEquals(recovered ? 1 : 0, node.store.acknowledgeOrphans());
+        assertEquals(
+                1, directory.resolve("a/.trash").toFile().list((_, name) -> name.startsWith("stray-orders-0")).length);
+    }
+
+    @Test
+    void aStartKeepsTheRecordsOfAnInterruptedCopyThatItTruncates() throws IOException {
+        // Given: the leader is lost after it has sent the records of the first partition
+        var node = filled("a", TOPIC);
+        var leader = filled("b", TOPIC);
+        List.of(BROKEN, GOOD).forEach(id -> leader.append(id, Records.batchAt(5, "only here")));
+        leader.writeSnapshot();
+        assertThrows(
+                IOException.class,
+                () -> node.group.install(22, leader.snapshot.orElseThrow().body(), query -> {
+                    if (node.end(BROKEN) > 20) {
+                        throw new IOException("lost");
+                    }
+                    return source(leader).query(query);
+                }));
+
+        // When
+        var restarted = restart(node, () -> {});
+
+        // Then
+        assertEquals(20, restarted.end(BROKEN));
+        assertEquals(
+                2,
+                restarted.store.directories(Map.of(BROKEN, TOPIC)).get(BROKEN).size());
+    }
+
     private DataGroup takeOver(Node node) {
         return takeOver(node, BROKEN);
     }
@@ -1226,20 +1316,17 @@ class ReplicaRecoveryTest {
         node.apply(DataGroup.toBytes(new DataCommand.Release(List.of(BROKEN))));
         node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(topic, 8)));
         assertTrue(node.group.hasUnsavedHandover());
-        assertTrue(node.group.needsLog(BROKEN));
+        node.listing = LogClaims.Listing.MOVED;
+        node.replicas.sweep();
+        assertTrue(Files.exists(files("a")), "the snapshot needs it");
 
         // When
         node.writeSnapshot();
-        var restarted = restart(node, () -> {});
-        assertEquals(Optional.empty(), restarted.store.replica(BROKEN));
-        assertTrue(restarted.store.stored(topic).contains(BROKEN));
-        restarted.replicas.remove(topic, List.of(BROKEN));
 
         // Then
         assertFalse(node.group.hasUnsavedHandover());
-        assertFalse(node.group.needsLog(BROKEN));
-        assertFalse(restarted.store.stored(topic).contains(BROKEN));
-        assertTrue(restart(restarted, () -> {}).replicas.noneOffline());
+        assertFalse(Files.exists(files("a")));
+        assertTrue(restart(node, () -> {}).replicas.noneOffline());
     }
 
     @Test
@@ -1255,7 +1342,7 @@ class ReplicaRecoveryTest {
         assertFalse(reads(node, 7));
         assertTrue(reads(node, 8));
         assertTrue(node.replicas.noneOffline());
-        var copy = new CatchUp(source(node), BROKEN);
+        var copy = new CatchUp(source(node), BROKEN, -1);
         assertThrows(IOException.class, copy::requirePresent);
         assertThrows(IOException.class, () -> copy.records(8));
     }
@@ -1347,6 +1434,7 @@ class ReplicaRecoveryTest {
         var node = new Node("a");
         var broken = TOPIC.withConfigs(Map.of("segment.bytes", "4"));
         node.apply(DataGroup.toBytes(new DataCommand.PlaceTopic(broken, 7)));
+        node.group.recover(node);
         assertTrue(node.replicas.isOffline(BROKEN));
         assertTrue(node.group.isWhole(), "there is nothing that a snapshot would lack");
 

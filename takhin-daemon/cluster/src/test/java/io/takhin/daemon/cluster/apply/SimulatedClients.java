@@ -198,8 +198,8 @@ final class SimulatedClients {
         for (var replicas : nodes) {
             for (var topic : image.topics()) {
                 topic.partitions().forEach(partition -> {
-                    var log = (SimulatedLog) replicas.log(partition);
-                    cluster.history().complete(partition, log.file());
+                    var log = replicas.log(partition);
+                    cluster.history().complete(partition, log);
                 });
             }
         }

@@ -132,7 +132,11 @@ final class SimulatedCluster {
                             .toBytes();
                 default -> {
                     snapshotter.extend();
-                    yield replica.answer(query);
+                    try {
+                        yield replica.answer(query);
+                    } catch (SimulatedDisk.PowerLoss e) {
+                        throw new IOException("node " + peer + " has crashed");
+                    }
                 }
             };
         };
@@ -199,8 +203,10 @@ final class SimulatedCluster {
             if (!node.isRunning()) {
                 unlessEnded(node::start);
             }
-        } else if (what < 30) {
+        } else if (what < 28) {
             node.crash();
+        } else if (what < 30) {
+            node.disk().crashSoon();
         } else if (what < 32) {
             unlessEnded(node::stop);
         } else if (what < 34) {

@@ -2,10 +2,11 @@ package io.takhin.daemon.cluster.apply;
 
 import io.takhin.common.Attempts;
 import io.takhin.daemon.core.replica.AppendEntry;
-import io.takhin.daemon.core.replica.DataSnapshot;
+import io.takhin.daemon.core.replica.LogClaims;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.metadata.HeapMetadataStore;
 import io.takhin.daemon.port.RecordedFaults;
-import io.takhin.daemon.port.log.OfflineCause;
+import io.takhin.daemon.storage.Claims;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.raft.snapshot.Snapshotter;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A node: its disk, and its process while it runs. */
@@ -35,7 +35,7 @@ final class SimulatedNode {
     SimulatedNode(int id, SimulatedCluster cluster) {
         this.id = id;
         this.cluster = cluster;
-        this.disk = new SimulatedDisk(cluster.random(), cluster.history()::written, cluster.bug());
+        this.disk = new SimulatedDisk(Claims.CLUSTER, cluster.random(), cluster.history()::written, cluster.bug());
     }
 
     int id() {
@@ -70,45 +70,37 @@ final class SimulatedNode {
 
     /** Starts a process as {@code RaftGroupReplicas} does; when it can't, the node stays down. */
     void start() {
-        var mounted = disk.new Mount(cluster::meanwhile);
+        var mounted = disk.new Mount(cluster::nanoTime, cluster::meanwhile, this::crash);
         try {
-            var opened = new Replicas(new SimulatedLogs(mounted));
+            var opened = new Replicas(mounted.logs(), Claims.CLUSTER, id, () -> 0, _ -> true);
             replicas = opened;
+            mounted.offlineIf(opened::isOffline);
             var all = new ArrayList<SimulatedReplica>();
             var faults = new RecordedFaults();
             var metadata = new MetadataGroup(new HeapMetadataStore(), RULES, faults);
-            opened.setMovableTest(
-                    topic -> metadata.newest().image().topic(topic).isPresent());
+
+            opened.follow(partition -> cluster.operators().hasDeleted(partition.topicId())
+                    ? LogClaims.Listing.UNKNOWN
+                    : LogClaims.Listing.EXPECTED);
             all.add(replica("metadata", metadata, mounted));
-            var snapshots = new ArrayList<DataSnapshot>();
             for (int number = 0; number < SimulatedCluster.DATA_GROUPS; number++) {
-                var replica = replica("data-" + number, new DataGroup(number, opened, new Signals(), faults), mounted);
-                replica.snapshotter().newest().ifPresent(snapshot -> snapshots.add(DataGroup.read(snapshot.body())));
-                all.add(replica);
+                all.add(replica("data-" + number, new DataGroup(number, opened, new Signals(), faults), mounted));
             }
-            opened.open(
-                    snapshots.stream().map(DataSnapshot::image).toList(),
-                    snapshots.stream().collect(Collectors.toMap(DataSnapshot::group, DataSnapshot::incomplete)),
-                    (_, _) -> {});
             for (var replica : all) {
                 var snapshot = replica.snapshotter().newest();
                 if (snapshot.isPresent()) {
-                    var at = snapshot.get().at();
-                    replica.machine().load(at.index(), snapshot.get().body());
+                    replica.machine()
+                            .load(snapshot.get().at().index(), snapshot.get().body());
                 }
             }
-            var lacking = snapshots.stream()
-                    .flatMap(snapshot -> snapshot.incomplete().stream())
-                    .toList();
-            for (var offline : opened.offline().list()) {
-                // A topic that was deleted may be placed once more by a leader that lags, without its records.
-                CommittedHistory.check(
-                        !disk.isValid()
-                                || (lacking.contains(offline.partition()) && offline.cause() != OfflineCause.DAMAGED)
-                                || cluster.operators()
-                                        .hasDeleted(offline.partition().topicId()),
-                        "an intact disk lacks what was synced: " + offline);
-            }
+            opened.open((_, _) -> {});
+            opened.store().follow(_ -> RecoveryNeed.SPARE);
+            // A topic that was deleted may be placed once more by a leader that lags, without its records.
+            var damage = disk.falseDamage(opened.offline().list().stream()
+                    .filter(offline ->
+                            !cluster.operators().hasDeleted(offline.partition().topicId()))
+                    .toList());
+            CommittedHistory.check(damage.isEmpty(), "an intact disk lacks what was synced: " + damage);
             mount = mounted;
             groups = List.copyOf(all);
             groups.forEach(SimulatedReplica::start);
@@ -135,6 +127,8 @@ final class SimulatedNode {
         var task = tasks.poll();
         if (task != null) {
             task.run();
+        } else if (mount != null) {
+            mount.maintain();
         }
     }
 

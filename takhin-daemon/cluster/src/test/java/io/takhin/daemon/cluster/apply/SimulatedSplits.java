@@ -126,7 +126,7 @@ final class SimulatedSplits implements HandoverRunner.DataGroups {
 
     @Override
     public CommandReply command(int group, DataCommand command) throws IOException {
-        if (command instanceof DataCommand.Adopt(var topics)
+        if (command instanceof DataCommand.Adopt(var topics, var _)
                 && !topics.isEmpty()
                 && Collections.frequency(topics.getFirst().topic().groups(), group) > 1
                 && cluster.random().nextBoolean()) {

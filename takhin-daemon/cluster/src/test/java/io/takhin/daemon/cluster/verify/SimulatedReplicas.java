@@ -204,7 +204,7 @@ final class SimulatedReplicas implements ComparedReplicas, AutoCloseable {
                             null,
                             MemoryBudget.ofProcess(false)),
                     new KafkaTopicConfigRules(Map.of()));
-            store.open(List.of(), (_, _) -> {});
+            store.open("test", List.of(), (_, _) -> {});
             store.create(topic);
             log = store.replica(topic.partition(0)).orElseThrow();
         }

@@ -53,6 +53,11 @@ public record Generation(int number, int epochBase, List<Integer> recoveries) {
         return recoveries.isEmpty() ? Optional.empty() : Optional.of(recoveries.getLast());
     }
 
+    /** Identifies the history of the partition's log within its cluster: the last of the {@link #recoveries}, or -1. */
+    public int history() {
+        return lastRecovery().orElse(-1);
+    }
+
     /** The first of the {@link #recoveries} after a leader epoch. */
     public Optional<Integer> recoveryAfter(int leaderEpoch) {
         return recoveries.stream().filter(epoch -> epoch > leaderEpoch).findFirst();

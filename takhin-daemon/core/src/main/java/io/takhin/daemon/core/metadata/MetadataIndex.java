@@ -20,9 +20,9 @@ public final class MetadataIndex {
         return ((long) epoch << LOG_INDEX_BITS) + logIndex;
     }
 
-    /** Whether a metadata index was assigned after a recovery of the metadata. */
-    public static boolean isAfterRecovery(long index) {
-        return index >> LOG_INDEX_BITS > 0;
+    /** The number of the recovery epoch in which a metadata index was assigned. */
+    public static int epoch(long index) {
+        return (int) (index >> LOG_INDEX_BITS);
     }
 
     /**

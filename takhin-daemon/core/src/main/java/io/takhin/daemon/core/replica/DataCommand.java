@@ -68,7 +68,12 @@ public sealed interface DataCommand {
      *
      * @param topics the state of the partitions, with topics that assign them to this group
      */
-    record Adopt(List<DataSnapshot.Topic> topics) implements DataCommand {
+    record Adopt(List<DataSnapshot.Topic> topics, @Nullable Integer survivor) implements DataCommand {
+        /** An adoption in a split or a merge. In a recovery, {@code survivor} is the node whose logs are continued. */
+        public Adopt(List<DataSnapshot.Topic> topics) {
+            this(topics, null);
+        }
+
         /** Copies the list. */
         public Adopt {
             topics = List.copyOf(topics);

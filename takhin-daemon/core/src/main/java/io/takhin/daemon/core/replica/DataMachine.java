@@ -222,7 +222,8 @@ public final class DataMachine {
                 var next = Handovers.release(image, partitions);
                 yield done(
                         next,
-                        List.of(),
+                        List.of(new LogEffect.Release(
+                                partitions.stream().filter(next::has).toList())),
                         new CommandReply(null, null, 0, index, DataSnapshot.released(next, partitions, term)));
             }
             case DataCommand.Adopt adopt ->

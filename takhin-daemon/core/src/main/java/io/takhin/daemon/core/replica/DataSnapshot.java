@@ -4,15 +4,12 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +40,6 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
      * A partition.
      *
      * @param endOffset the offset after the last record
-     * @param incomplete true if this node's log lacks records before the end offset, null otherwise
      * @param released true if it moves to another data group, null otherwise
      * @param producerPages its producers as the pages of a {@link ProducerTable}; null without any
      * @param mirror the progress of its mirror, null without one
@@ -55,7 +51,6 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
             long startOffset,
             long endOffset,
 
-            @Nullable Boolean incomplete,
             @Nullable Boolean released,
             @Nullable List<byte[]> producerPages,
             @Nullable MirrorProgress mirror,
@@ -79,24 +74,19 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
     /** The last generation and leader epoch that a partition had in a data group. */
     public record Released(int generation, int leaderEpoch) {}
 
-    /** The snapshot of an image; {@code incomplete} are the partitions whose logs on this node lack records. */
-    public static DataSnapshot of(DataGroupImage image, Set<PartitionId> incomplete) {
+    /** The snapshot of an image. */
+    public static DataSnapshot of(DataGroupImage image) {
         var topics = new ArrayList<Topic>();
         var packed = new TreeMap<String, List<byte[]>>();
-        var incompleteOf = incomplete.stream().collect(Collectors.groupingBy(PartitionId::topicId));
         for (var placed : image.topics()) {
             var topic = placed.topic();
             var states = image.states(topic.id()).packed();
             if (!states.pages().isEmpty()) {
                 packed.put(topic.id().toString(), states.pages());
             }
-            var partitions = Stream.concat(
-                            states.others().stream().map(topic::partition),
-                            incompleteOf.getOrDefault(topic.id(), List.of()).stream()
-                                    .filter(image::has))
-                    .distinct()
-                    .sorted(Comparator.comparingInt(PartitionId::partition))
-                    .map(id -> partition(image, id, incomplete.contains(id), null))
+            var partitions = states.others().stream()
+                    .sorted()
+                    .map(number -> partition(image, topic.partition(number), null))
                     .toList();
             topics.add(new Topic(topic, placed.metadataIndex(), partitions));
         }
@@ -105,7 +95,7 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
 
     /** Some partitions of an image, by topic. */
     public static List<Topic> partitions(DataGroupImage image, Collection<PartitionId> ids) {
-        return partitions(image, ids, id -> partition(image, id, false, null));
+        return partitions(image, ids, id -> partition(image, id, null));
     }
 
     /**
@@ -115,7 +105,7 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
     static List<Topic> released(DataGroupImage image, Collection<PartitionId> ids, int term) {
         return partitions(image, ids, id -> {
             var generation = image.generation(id);
-            return partition(image, id, false, new Released(generation.number(), generation.leaderEpoch(term)));
+            return partition(image, id, new Released(generation.number(), generation.leaderEpoch(term)));
         });
     }
 
@@ -136,15 +126,13 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
                 .toList();
     }
 
-    private static Partition partition(
-            DataGroupImage image, PartitionId id, boolean incomplete, @Nullable Released releasedAt) {
+    private static Partition partition(DataGroupImage image, PartitionId id, @Nullable Released releasedAt) {
         var state = image.partition(id);
         var table = state.producers().byId();
         return new Partition(
                 id.partition(),
                 state.startOffset(),
                 state.endOffset(),
-                incomplete ? true : null,
                 state.released() ? true : null,
                 table.isEmpty() ? null : table.toPages(),
                 state.mirror(),
@@ -166,14 +154,5 @@ public record DataSnapshot(int group, List<Topic> topics, int featureLevel, Map<
             }
         }
         return image;
-    }
-
-    /** The partitions whose logs lack records on the node that wrote the snapshot. */
-    public Set<PartitionId> incomplete() {
-        return topics.stream()
-                .flatMap(topic -> topic.partitions.stream()
-                        .filter(partition -> Boolean.TRUE.equals(partition.incomplete))
-                        .map(partition -> topic.topic.partition(partition.partition)))
-                .collect(Collectors.toSet());
     }
 }

@@ -56,7 +56,8 @@ final class Handovers {
                     topic,
                     missing.stream()
                             .map(partition -> topic.partition(partition.partition()))
-                            .toList()));
+                            .toList(),
+                    adopt.survivor()));
             // The new description also opens partitions that are not adopted, if the topic has just gained partitions,
             // or was dropped while their logs are still there.
             if (next.partitionsOf(topic).filter(id -> !before.has(id)).count() > missing.size()) {

@@ -4,6 +4,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A change to the partition logs, as decided for an entry. */
 public sealed interface LogEffect {
@@ -15,12 +16,18 @@ public sealed interface LogEffect {
     record Drop(TopicState topic, long metadataIndex) implements LogEffect {}
 
     /** Continues partitions that another data group has released. Their logs may be on this node. */
-    record Adopt(TopicState topic, List<PartitionId> partitions) implements LogEffect {
+    record Adopt(
+            TopicState topic,
+            List<PartitionId> partitions,
+            @Nullable Integer survivor) implements LogEffect {
         /** Copies the list. */
         public Adopt {
             partitions = List.copyOf(partitions);
         }
     }
+
+    /** Ends this group's appends to partitions, which another data group continues. */
+    record Release(List<PartitionId> partitions) implements LogEffect {}
 
     /** Removes the records at the partition's {@link LostOffsets}. */
     record DiscardOffsets(PartitionId partition) implements LogEffect {}

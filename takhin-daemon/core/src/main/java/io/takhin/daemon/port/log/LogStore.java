@@ -13,17 +13,17 @@ import java.util.Set;
  */
 public interface LogStore extends AutoCloseable {
 
-    /** Whether there are logs on disk. Must be called before {@link #open}, which would delete logs without a topic. */
+    /** Whether there are logs on disk. May be called before {@link #open}. */
     boolean hasLogs() throws IOException;
 
     /**
      * Takes over the logs of these topics. Each keeps the valid batches that follow its manifest. A log that lacks
-     * synced records is damaged, which does not fail this call. Logs on disk that belong to none of the topics are
-     * moved away and deleted later.
+     * synced records or belongs to another cluster is damaged, which does not fail this call. Records on disk that
+     * belong to none of the topics stay where they are, and are reported.
      *
      * @throws IOException if a log can't be opened; the message names it and the next step, and the store is unusable
      */
-    void open(Collection<TopicState> topics, Progress progress) throws IOException;
+    void open(String clusterId, Collection<TopicState> topics, Progress progress) throws IOException;
 
     /** Adds the missing logs of a topic. Each gets its files with its first record. */
     void create(TopicState topic);

@@ -6,6 +6,8 @@ import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.core.replica.LogFate;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.LostOffsets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,8 +16,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The log of a partition in a replica of a data group, or on a standalone node. The leader validates batches once,
- * before they are proposed, and every replica appends them after they are committed. So appended records are removed
- * only by {@link #revertTo}, whose caller appends the same ones again.
+ * before they are proposed, and every replica appends them after they are committed. A replica does not call
+ * {@link #revertTo}: its store truncates the log when {@link LogFate} demands that.
  */
 public interface ReplicaLog extends PartitionLog {
 
@@ -65,10 +67,19 @@ public interface ReplicaLog extends PartitionLog {
      */
     void skipTo(long offset) throws IOException;
 
-    /**
-     * Removes everything and restarts at an offset: for a replica that was offline for longer than the retention time.
-     */
+    /** Removes everything and restarts at an offset: for a log that does not begin at offset 0. */
     void resetTo(long offset) throws IOException;
+
+    /**
+     * Like {@link #resetTo}, for a copy that can't continue the log's records. The trash keeps them as the
+     * {@link RemovalRule} demands.
+     *
+     * @throws IllegalStateException unless the log is {@link LogOwner.State#COPYING}
+     */
+    void restartCopy(long offset) throws IOException;
+
+    /** The owner that the log's manifest names, or will name after the next flush. Thread-safe. */
+    LogOwner owner();
 
     /**
      * The start offset according to the topic's retention at a time, in ms since the epoch; {@link #startOffset} if

@@ -1,9 +1,11 @@
 package io.takhin.daemon.port.log;
 
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.model.TopicId;
 import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.LogClaims;
+import io.takhin.daemon.core.replica.LogFate;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.LostOffsets;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.Subscription;
@@ -20,8 +22,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A {@link LogStore} of replicas. It does not delete records by itself: retention uses {@link ReplicaLog#trimTo}. A
- * failed log does not affect others: methods for several logs return the failures by partition.
+ * A {@link LogStore} of replicas. It cuts or removes a log only as {@link LogFate} decides for the claims that the
+ * caller passes; retention uses {@link ReplicaLog#trimTo}. A failed log does not affect others: methods for several
+ * logs return the failures by partition.
  */
 public interface ReplicaStore extends LogStore {
 
@@ -29,13 +32,12 @@ public interface ReplicaStore extends LogStore {
     Optional<ReplicaLog> replica(PartitionId partition);
 
     /**
-     * Like {@link #open}, but skips logs that can't be opened, and keeps logs of other topics in place.
-     *
-     * @param offsets the partitions to open, with their offsets in the snapshots. A log that ends earlier is damaged;
-     *     later records are dropped. It may start later, if it has applied a later trim
+     * Like {@link #open}, but {@link #settle}s each log for its claim, and leaves all other logs as they are. With many
+     * logs, those that rest with the claim's offsets are settled at their first use.
      */
     Map<PartitionId, Exception> openAll(
-            Collection<TopicState> topics, Map<PartitionId, OffsetRange> offsets, Progress progress) throws IOException;
+            Collection<TopicState> topics, Map<PartitionId, LogClaims.Claim> claims, Progress progress)
+            throws IOException;
 
     /**
      * The directories that hold records of the given partitions, including directories in the trash. The argument maps
@@ -43,31 +45,35 @@ public interface ReplicaStore extends LogStore {
      */
     Map<PartitionId, List<Path>> directories(Map<PartitionId, TopicState> partitions);
 
-    /** The partitions of a topic that have files, even if no log was opened for them, or they were added later. */
-    Set<PartitionId> stored(TopicState topic) throws IOException;
-
-    /** Moves away logs on disk whose topic is not one of these. */
-    void removeStrays(Collection<TopicId> known) throws IOException;
+    /**
+     * The partitions that an earlier process has left a log of, and that this store has not added. Lists all
+     * directories.
+     */
+    Set<PartitionId> leftovers() throws IOException;
 
     /**
-     * Adds the logs of these partitions that the store does not have yet, discarding older files on disk. Applies the
-     * topic's configs to the logs of all these partitions.
+     * Adds the logs of these partitions that the store does not have yet, and applies the topic's configs to all of
+     * them. No other method changes the configs of a log, because its caller's topic may be outdated. Fails if a config
+     * is unusable.
      */
     Map<PartitionId, Exception> place(TopicState topic, Collection<PartitionId> partitions);
 
     /**
-     * Applies a topic's configs to these logs in whatever state they are, also if they are added later. A reopening, a
-     * repair or a salvage never changes the configs, because its caller's topic may be outdated.
+     * Decides the fate of a log for a claim, and carries it out; copying is left to the caller. A cut is durable on
+     * return, and a new owner after the next flush. Nothing may write the log meanwhile.
+     *
+     * @throws DamagedLogException if the fate is {@linkplain LogFate#isDamage damage}, or the manifest is unreadable
      */
-    default void configure(TopicState topic, Collection<PartitionId> partitions) {
-        // Logs in memory have no configs.
-    }
+    LogFate settle(TopicState topic, PartitionId partition, LogClaims.Claim claim) throws IOException;
 
-    /** Closes these logs of a topic, and deletes their records as soon as the {@link RemovalRule} allows it. */
-    void remove(TopicState topic, Collection<PartitionId> partitions) throws IOException;
+    /** Decides the fate of a log without a claim, and carries it out. */
+    LogFate settle(PartitionId partition, LogClaims.None none) throws IOException;
 
-    /** Reopens a failed log from disk, after closing its files. It may end before or after the expected offsets. */
-    ReplicaLog reopen(TopicState topic, PartitionId partition, OffsetRange offsets) throws IOException;
+    /** Closes the files of a failed log, and settles it as it is found on disk. */
+    LogFate reopen(TopicState topic, PartitionId partition, LogClaims.Claim claim) throws IOException;
+
+    /** Lets the next flush store that a log is {@link LogOwner.State#COPYING}, because it lacks records. */
+    void markIncomplete(PartitionId partition) throws IOException;
 
     /** Provides records of another replica. */
     @FunctionalInterface
@@ -171,18 +177,6 @@ public interface ReplicaStore extends LogStore {
     default Subscription pauseCompaction(PartitionId partition) {
         return () -> {};
     }
-
-    /**
-     * Sets whether logs that are removed and log tails that are truncated within the next day are kept for a day, for
-     * an operator.
-     */
-    void keepTruncated(boolean keep);
-
-    /**
-     * Notes that a copy from a node that no longer answers was interrupted. Logs may then end with copied records that
-     * no Raft log on this node has.
-     */
-    void copyInterrupted() throws IOException;
 
     /** Sets the rule for when removed logs and truncated log tails may be deleted from disk. */
     void follow(RemovalRule rule);

@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -66,11 +65,11 @@ class DataGroupImageTest {
 
         // Then
         assertSame(pages(image, TOPIC), pages(changed, TOPIC));
-        assertEquals(changed, DataSnapshot.of(changed, Set.of()).image());
+        assertEquals(changed, DataSnapshot.of(changed).image());
     }
 
     private static List<byte[]> pages(DataGroupImage image, TopicState topic) {
-        var packed = DataSnapshot.of(image, Set.of()).packed();
+        var packed = DataSnapshot.of(image).packed();
         return Objects.requireNonNull(packed.get(topic.id().toString()));
     }
 
@@ -85,17 +84,16 @@ class DataGroupImageTest {
         image = image.with(topic.partition(1), with(7L))
                 .with(topic.partition(2), with(7L).released(true))
                 .with(topic.partition(3), with(LongStream.range(0, 300).boxed().toArray(Long[]::new)));
-        var incomplete = Set.of(topic.partition(0), topic.partition(1), topic.partition(3));
 
         // When
-        var body = RecordJson.toBytes(DataSnapshot.of(image, incomplete));
+        var body = RecordJson.toBytes(DataSnapshot.of(image));
         var read = RecordJson.read(body, DataSnapshot.class, RecordJson.Unknown.REFUSE);
 
         // Then
         assertEquals(image, read.image());
         assertEquals(image.producerBytes(), read.image().producerBytes());
-        assertEquals(incomplete, read.incomplete());
-        assertArrayEquals(body, RecordJson.toBytes(DataSnapshot.of(read.image(), incomplete)));
+
+        assertArrayEquals(body, RecordJson.toBytes(DataSnapshot.of(read.image())));
         assertTrue(body.length < 30 * topic.partitionCount());
     }
 }

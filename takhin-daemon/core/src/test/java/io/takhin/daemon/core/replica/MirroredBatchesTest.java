@@ -16,7 +16,6 @@ import io.takhin.daemon.core.metadata.MirrorLink;
 import io.takhin.daemon.core.metadata.TopicState;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
@@ -89,7 +88,7 @@ class MirroredBatchesTest {
         assertEquals(
                 image,
                 RecordJson.read(
-                                RecordJson.toBytes(DataSnapshot.of(image, Set.of())),
+                                RecordJson.toBytes(DataSnapshot.of(image)),
                                 DataSnapshot.class,
                                 RecordJson.Unknown.REFUSE)
                         .image());

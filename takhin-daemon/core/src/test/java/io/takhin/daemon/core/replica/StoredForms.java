@@ -2,7 +2,6 @@ package io.takhin.daemon.core.replica;
 
 import io.takhin.common.json.RecordJson;
 import java.nio.ByteBuffer;
-import java.util.Set;
 
 /** Commands and images as a data group stores them. */
 final class StoredForms {
@@ -20,7 +19,7 @@ final class StoredForms {
 
     /** An image that was written to a snapshot and read again. */
     static DataGroupImage reloaded(DataGroupImage image) {
-        var snapshot = RecordJson.toBytes(DataSnapshot.of(image, Set.of()));
+        var snapshot = RecordJson.toBytes(DataSnapshot.of(image));
         return RecordJson.read(snapshot, DataSnapshot.class, RecordJson.Unknown.IGNORE)
                 .image();
     }

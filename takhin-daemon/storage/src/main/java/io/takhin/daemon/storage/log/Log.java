@@ -3,6 +3,7 @@ package io.takhin.daemon.storage.log;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.record.Expirations;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.file.OperatingSystem;
 import io.takhin.daemon.port.log.CopiedBatches;
 import io.takhin.daemon.port.log.MissedDeletionsException;
@@ -89,7 +90,7 @@ public final class Log {
         this.time = time;
         this.heldUntilNanos = time.nanoseconds();
         this.writeback = new SegmentWriteback(OperatingSystem.current()::startWriteback, background, time::nanoseconds);
-        this.commits = new LogCommits(files, config, stored);
+        this.commits = new LogCommits(files, config, stored, found.endOffset() == 0 ? found : Manifest.EMPTY);
         this.view = LogView.of(files, found);
     }
 
@@ -194,6 +195,9 @@ public final class Log {
         requireOpen();
         commits.requireUsable();
         var before = manifest();
+        if (before.owner().state() == LogOwner.State.RELEASED) {
+            throw new IOException("can't append to " + files.directory() + ": its data group has released it");
+        }
         var expirations = before.expirations()
                 .followedBy(source, before.endOffset(), !before.segments().isEmpty())
                 .orElseThrow(MissedDeletionsException::new);
@@ -325,15 +329,24 @@ public final class Log {
         }
     }
 
-    /** See {@link ReplicaLog#revertTo}. The removal is durable on return. */
-    public void revertTo(long offset) throws IOException {
-        if (offset < manifest().startOffset()) {
-            resetTo(offset);
+    /** Names another owner, and makes the next commit store a manifest even if the log has no records. */
+    public synchronized void own(LogOwner owner) {
+        if (!owner.equals(manifest().owner()) || !commits.hasManifest()) {
+            view = view.with(manifest().with(owner));
+        }
+    }
+
+    /** See {@link ReplicaLog#revertTo}. The removal is durable on return, and the same commit stores the owner. */
+    public void revertTo(long offset, LogOwner owner) throws IOException {
+        if (offset < manifest().startOffset() || offset == 0) {
+            resetTo(offset, owner);
         } else if (offset < manifest().endOffset()) {
             exclusively(() -> {
                 long start = manifest().startOffset();
                 var cut = read(now -> now.cut(offset));
-                shrinkTo(cut.endsInGap() ? withEndOfGap(cut.manifest(), offset).startingAt(start) : cut.manifest());
+                var rest =
+                        cut.endsInGap() ? withEndOfGap(cut.manifest(), offset).startingAt(start) : cut.manifest();
+                shrinkTo(rest.with(owner));
             });
         }
         advanceHighWatermark(manifest().endOffset());
@@ -352,6 +365,7 @@ public final class Log {
                 new SegmentWriter(files.directory(), Segment.empty(name, cut.transactions(), time.milliseconds()))) {
             out.append(BatchBytes.endOfGap(offset, manifest().epochs().at(offset - 1)));
             return new Manifest(
+                    cut.owner(),
                     cut.startOffset(),
                     cut.segments().plus(out.finish()),
                     manifest().epochs().before(offset),
@@ -361,14 +375,14 @@ public final class Log {
         }
     }
 
-    /** See {@link ReplicaLog#resetTo}. The removal is durable on return. */
-    public void resetTo(long offset) throws IOException {
+    /** See {@link ReplicaLog#resetTo}. The removal is durable on return, and the same commit stores the owner. */
+    public void resetTo(long offset, LogOwner owner) throws IOException {
         exclusively(() -> {
             if (manifest().endOffset() == 0) {
-                view = LogView.of(files, Manifest.emptyAt(offset));
+                view = LogView.of(files, Manifest.emptyAt(offset, owner));
                 tailStartMin = offset;
             } else {
-                shrinkTo(Manifest.emptyAt(offset));
+                shrinkTo(Manifest.emptyAt(offset, owner));
             }
         });
     }

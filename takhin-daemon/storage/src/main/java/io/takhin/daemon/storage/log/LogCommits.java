@@ -30,6 +30,9 @@ final class LogCommits {
     /** The segments that have left the log. Their files are removed when the manifest on disk does not name them. */
     private final Set<SegmentName> removed = ConcurrentHashMap.newKeySet();
 
+    /** The manifest of a log without records, which needs no file. */
+    private final Manifest unwritten;
+
     /** The manifest on disk; null if there is none. */
     private volatile @Nullable Manifest stored;
 
@@ -38,7 +41,8 @@ final class LogCommits {
 
     private volatile @Nullable IOException failure;
 
-    LogCommits(LogFiles files, Supplier<LogConfig> config, @Nullable Manifest stored) {
+    LogCommits(LogFiles files, Supplier<LogConfig> config, @Nullable Manifest stored, Manifest unwritten) {
+        this.unwritten = unwritten;
         this.files = files;
         this.config = config;
         this.stored = stored;
@@ -58,7 +62,11 @@ final class LogCommits {
     }
 
     Manifest stored() {
-        return Objects.requireNonNullElse(stored, Manifest.EMPTY);
+        return Objects.requireNonNullElse(stored, unwritten);
+    }
+
+    boolean hasManifest() {
+        return stored != null;
     }
 
     Manifest synced() {

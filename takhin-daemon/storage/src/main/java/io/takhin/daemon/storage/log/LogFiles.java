@@ -2,6 +2,7 @@ package io.takhin.daemon.storage.log;
 
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.storage.segment.Segment;
 import io.takhin.daemon.storage.segment.SegmentException;
 import io.takhin.daemon.storage.segment.SegmentFile;
@@ -9,6 +10,7 @@ import io.takhin.daemon.storage.segment.SegmentName;
 import io.takhin.daemon.storage.segment.SegmentReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -31,6 +33,9 @@ public final class LogFiles {
 
     /** The first problem of each damaged segment, by its base offset. */
     private final ConcurrentSkipListMap<Long, String> damage = new ConcurrentSkipListMap<>();
+
+    /** How the trash treats the batches that a truncation removes. */
+    private volatile RecoveryNeed cutNeed = RecoveryNeed.SPARE;
 
     /** Does not access the directory. {@code onDamage} is called once for each damaged segment, and must not block. */
     public LogFiles(PartitionId id, Path directory, Trash trash, Consumer<IOException> onDamage) {
@@ -62,15 +67,30 @@ public final class LogFiles {
 
     /** Creates the log's directory and its topic's directory. */
     public void createDirectory() throws IOException {
-        for (var each : List.of(Objects.requireNonNull(directory().getParent()), directory())) {
-            if (!Files.isDirectory(each)) {
-                if (Files.isRegularFile(each)) {
-                    trash.keep(each, "a file has the name of a log's directory");
-                }
-                // The root directory of all logs may have been deleted too. Create it durably, because no commit syncs
-                // its name.
-                DurableFiles.createDirectories(parents().getLast());
-                Files.createDirectories(each);
+        if (Files.isDirectory(directory())) {
+            return;
+        }
+        for (var each : List.of(parents().getFirst(), directory())) {
+            if (Files.isRegularFile(each)) {
+                trash.keep(each, "a file has the name of a log's directory");
+            }
+        }
+        // The root directory of all logs may have been deleted too. Create it durably, because no commit syncs its
+        // name.
+        DurableFiles.createDirectories(parents().getLast());
+        synchronized (trash) {
+            Files.createDirectories(directory());
+        }
+    }
+
+    /** Deletes the directory of the log's topic if it is empty. */
+    public void deleteEmptyParent() throws IOException {
+        // The monitor of the trash, which all logs share, keeps another log from being created there meanwhile.
+        synchronized (trash) {
+            try {
+                Files.deleteIfExists(parents().getFirst());
+            } catch (DirectoryNotEmptyException e) {
+                // The topic has other logs on this node.
             }
         }
     }
@@ -128,6 +148,11 @@ public final class LogFiles {
                 }
             }
         }
+        syncNames();
+    }
+
+    /** Syncs the log's directory, and those above it. */
+    public void syncNames() throws IOException {
         DurableFiles.syncDirectory(directory());
         for (var parent : parents()) {
             DurableFiles.syncDirectory(parent);
@@ -135,13 +160,21 @@ public final class LogFiles {
     }
 
     /** Removes the directory if it exists, see {@link Trash#takeLog}; returns where its files are for the delay. */
-    public Path remove(long delayMs) throws IOException {
-        return Files.exists(directory()) ? trash.takeLog(id, directory(), delayMs) : directory();
+    public Path remove(RecoveryNeed need, long delayMs) throws IOException {
+        return Files.exists(directory()) ? trash.takeLog(id, directory(), need, delayMs) : directory();
     }
 
-    /** See {@link Trash#truncating}. */
+    /** Sets how the trash treats the batches that later truncations remove. */
+    public void keepCuts(RecoveryNeed need) {
+        cutNeed = need;
+    }
+
+    /** Called before the batches of a segment are removed from a position on. */
     void truncating(SegmentName name, long position) throws IOException {
-        trash.truncating(id, name.log(directory()), position);
+        var file = name.log(directory());
+        if (cutNeed != RecoveryNeed.SPARE && Files.isRegularFile(file) && Files.size(file) > position) {
+            trash.keepEnd(id, file, position, cutNeed);
+        }
     }
 
     /** Removes the files of a segment that no manifest names. Does not sync. */

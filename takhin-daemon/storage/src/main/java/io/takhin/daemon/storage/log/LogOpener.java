@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage.log;
 
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.storage.segment.Segment;
 import io.takhin.daemon.storage.segment.SegmentException;
@@ -15,44 +16,36 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.LogConfig;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Opens logs, in the same way after a clean shutdown, a crash or an idle period. The files that the manifest names must
- * exist, and the log must reach the end offset that the caller expects. If so, everything else is discarded. Otherwise
- * everything that a salvage may need is kept. Thread-safe.
+ * Opens logs, in the same way after a clean shutdown, a crash or an idle period. If the files that the manifest names
+ * exist, and the log reaches the end offset that the caller expects, everything else is discarded. Otherwise everything
+ * that a salvage may need is kept. Thread-safe.
  *
  * @param background runs the writeback of segments
  */
 public record LogOpener(Time time, Executor background) {
 
-    /** Begins a log without records, and discards any files that it has. */
-    public Log create(LogFiles files, Supplier<LogConfig> config) throws IOException {
-        var _ = files.remove(0);
-        return new Log(files, null, Manifest.EMPTY, config, time, background);
+    /** Begins a log without records, in a directory that must not exist. */
+    public Log create(LogFiles files, Supplier<LogConfig> config, LogOwner owner) {
+        return new Log(files, null, Manifest.emptyAt(0, owner), config, time, background);
     }
 
     /**
      * Opens a log. Damaged segments are reported to {@code files}, and do not prevent opening.
      *
-     * @param mayBeShort whether the caller copies the missing records before {@code endOffsetMin}
-     * @param tail null to discard the batches after the manifest
-     * @throws DamagedLogException if the manifest is damaged, or if the log ends before {@code endOffsetMin}
+     * @param stored the manifest on disk, if there is one
+     * @param found the log: that manifest, and on a standalone node its {@link Tail}
+     * @param hasTail whether batches after the manifest count, so that those that are discarded must never return
      */
     public Log open(
-            LogFiles files, Supplier<LogConfig> config, long endOffsetMin, boolean mayBeShort, @Nullable Tail tail)
+            LogFiles files,
+            Supplier<LogConfig> config,
+            Optional<Manifest> stored,
+            Manifest found,
+            long endOffsetMin,
+            boolean hasTail)
             throws IOException {
-        var stored = files.manifest().read();
-        var named = stored.orElse(Manifest.EMPTY);
-        var found = tail == null ? named : tail.follow(files, named, time.milliseconds());
-        if (found.endOffset() < endOffsetMin && !mayBeShort) {
-            throw new DamagedLogException(
-                    stored.isEmpty() && found.endOffset() == 0
-                            ? files.manifest().path() + " is missing, but the partition has records before offset "
-                                    + endOffsetMin
-                            : "the log in " + files.directory() + " ends at offset " + found.endOffset()
-                                    + ", but the partition has records before offset " + endOffsetMin);
-        }
         var log = new Log(files, stored.orElse(null), found, config, time, background);
         var tooLong = new ArrayList<Segment>();
         for (var segment : found.segments()) {
@@ -70,13 +63,13 @@ public record LogOpener(Time time, Executor background) {
             verifyEnd(log, segment);
         }
         boolean intact = files.damage().isEmpty();
-        if (found.endOffset() >= endOffsetMin && (intact || tail != null)) {
+        if (found.endOffset() >= endOffsetMin && (intact || hasTail)) {
             // A damaged log loses only what follows it: appends will reuse those offsets, so it must never be a tail.
             var unnamed = files.list().stream()
                     .filter(name -> intact ? !found.names(name) : name.baseOffset() >= found.endOffset())
                     .toList();
             tooLong.removeIf(files::isDamaged);
-            discard(files, unnamed, tooLong, tail != null);
+            discard(files, unnamed, tooLong, hasTail);
         }
         return log;
     }
@@ -124,10 +117,26 @@ public record LogOpener(Time time, Executor background) {
     }
 
     /**
+     * The stored manifest, if it is readable and all its segments exist. A power loss can bring back a part of a log
+     * that was being deleted.
+     */
+    public static Optional<Manifest> complete(LogFiles files) throws IOException {
+        try {
+            var manifest = files.manifest().read();
+            for (var segment : manifest.orElse(Manifest.EMPTY).segments()) {
+                var _ = files.file(segment.name()).requireSize(segment.sizeBytes());
+            }
+            return manifest;
+        } catch (DamagedLogException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
      * The stored manifest, if the files have exactly the sizes that it states and there are no other segments.
      * Otherwise empty, and the log must be opened.
      */
-    public static Optional<Manifest> settled(LogFiles files) {
+    public static Optional<Manifest> exact(LogFiles files) {
         if (!Files.exists(files.directory())) {
             return Optional.of(Manifest.EMPTY);
         }

@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage.log;
 
 import io.takhin.common.record.Expirations;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.core.replica.OffsetRange;
 import io.takhin.daemon.port.log.LogSummary;
 import io.takhin.daemon.storage.segment.BatchBytes;
@@ -17,8 +18,8 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * What a log should contain. An open log has the newest value in memory, and {@link ManifestFile} has a value whose
- * bytes are all synced. Immutable, so readers and commits can use a manifest while appends continue.
+ * Whose a log is, and what it should contain. An open log has the newest value in memory, and {@link ManifestFile} has
+ * a value whose bytes are all synced. Immutable, so readers and commits can use a manifest while appends continue.
  *
  * @param startOffset the first offset that may be read; it repeats a decision of the partition's data group
  * @param segments in order, each beginning where the previous one ends, and each with at least one batch
@@ -26,6 +27,7 @@ import org.pcollections.TreePVector;
  * @param hasGaps whether some offsets may have no record
  */
 public record Manifest(
+        LogOwner owner,
         long startOffset,
         PVector<Segment> segments,
         LeaderEpochs epochs,
@@ -34,10 +36,10 @@ public record Manifest(
         Expirations expirations) {
 
     /** A log that has never had a record. */
-    public static final Manifest EMPTY = emptyAt(0);
+    public static final Manifest EMPTY = emptyAt(0, LogOwner.NONE);
 
-    static Manifest emptyAt(long offset) {
-        return new Manifest(offset, TreePVector.empty(), LeaderEpochs.NONE, 0, false, Expirations.NONE);
+    static Manifest emptyAt(long offset, LogOwner owner) {
+        return new Manifest(owner, offset, TreePVector.empty(), LeaderEpochs.NONE, 0, false, Expirations.NONE);
     }
 
     /** The segment that is appended to. */
@@ -116,22 +118,35 @@ public record Manifest(
     Manifest rolled(Path directory, long nowMs) throws IOException {
         var sealed = segments.isEmpty() ? this : withActive(segments.getLast().sealed(directory));
         var next = Segment.empty(new SegmentName(endOffset(), 0), transactions(), nowMs);
-        return new Manifest(startOffset, sealed.segments.plus(next), epochs, cleanedOffset, hasGaps, expirations);
+        return new Manifest(
+                owner, startOffset, sealed.segments.plus(next), epochs, cleanedOffset, hasGaps, expirations);
     }
 
     Manifest with(Expirations newExpirations) {
-        return new Manifest(startOffset, segments, epochs, cleanedOffset, hasGaps, newExpirations);
+        return new Manifest(owner, startOffset, segments, epochs, cleanedOffset, hasGaps, newExpirations);
+    }
+
+    /** A copy with another owner. */
+    public Manifest with(LogOwner newOwner) {
+        return new Manifest(newOwner, startOffset, segments, epochs, cleanedOffset, hasGaps, expirations);
     }
 
     Manifest withActive(Segment active) {
         return new Manifest(
-                startOffset, segments.with(segments.size() - 1, active), epochs, cleanedOffset, hasGaps, expirations);
+                owner,
+                startOffset,
+                segments.with(segments.size() - 1, active),
+                epochs,
+                cleanedOffset,
+                hasGaps,
+                expirations);
     }
 
     /** The log with one more batch in its active segment, see {@link Segment#plus}. */
     Manifest plus(ByteBuffer batch, long nowMs) {
         boolean gap = BatchBytes.leavesGap(endOffset(), batch);
         return new Manifest(
+                owner,
                 startOffset,
                 segments.with(segments.size() - 1, segments.getLast().plus(batch, nowMs)),
                 epochs.plus(batch),
@@ -145,6 +160,7 @@ public record Manifest(
         return offset <= startOffset
                 ? this
                 : new Manifest(
+                        owner,
                         offset,
                         segments.subList(indexOf(offset), segments.size()),
                         epochs.from(offset),
@@ -158,6 +174,7 @@ public record Manifest(
         var before = segments.subList(0, indexOf(last.baseOffset()));
         long end = last.endOffset();
         return new Manifest(
+                owner,
                 Math.min(startOffset, end),
                 last.sizeBytes() == 0 ? before : before.plus(last),
                 epochs.before(end),
@@ -173,7 +190,13 @@ public record Manifest(
                 .plus(replacement)
                 .plusAll(segments.subList(indexOf(replacement.endOffset()), segments.size()));
         return new Manifest(
-                startOffset, all, epochs.compacted(replacement, epochsLeft), newCleanedOffset, true, newExpirations);
+                owner,
+                startOffset,
+                all,
+                epochs.compacted(replacement, epochsLeft),
+                newCleanedOffset,
+                true,
+                newExpirations);
     }
 
     /** The start offset that retention demands at a time, in ms since the epoch. It removes whole segments. */

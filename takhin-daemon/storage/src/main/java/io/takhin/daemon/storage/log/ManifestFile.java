@@ -6,6 +6,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchBuffers;
 import io.takhin.common.record.Expirations;
+import io.takhin.daemon.core.replica.LogOwner;
 import io.takhin.daemon.port.log.DamagedLogException;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.storage.segment.Segment;
@@ -29,7 +30,8 @@ import org.pcollections.TreePVector;
  * The file {@code manifest} in a log's directory. It is replaced as a whole. Big-endian:
  *
  * <pre>
- * u32 CRC-32C of the rest | i32 version, 1 | u128 topic id | i32 partition | i64 generation, 0 for now
+ * u32 CRC-32C of the rest | i32 version, 2 | u128 topic id | i32 partition
+ * owner: i32 cluster | i32 epoch | i32 history | i32 generation | i32 data group | u8 state
  * i64 start offset | i64 cleaned offset | u8 has gaps | expirations: i64 end offset | i64 hash
  * i32 count | leader epochs: i32 epoch | i64 first offset
  * i32 count | segments: see {@link Segment#write}
@@ -37,7 +39,7 @@ import org.pcollections.TreePVector;
  */
 public record ManifestFile(PartitionId id, Path directory) {
 
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
 
     /** Enough for half a million segments. A larger file is something else, and must not fill the heap. */
     @Limit(
@@ -97,7 +99,7 @@ public record ManifestFile(PartitionId id, Path directory) {
         if (!identifies.test(in.slice(in.position(), IDENTITY_BYTES))) {
             throw new DamagedLogException(path() + " belongs to another partition, or has another version");
         }
-        return Optional.of(parse(in.position(in.position() + IDENTITY_BYTES + Long.BYTES)));
+        return Optional.of(parse(in.position(in.position() + IDENTITY_BYTES)));
     }
 
     private ByteBuffer identity() {
@@ -109,7 +111,10 @@ public record ManifestFile(PartitionId id, Path directory) {
                 .flip();
     }
 
+    @SuppressWarnings("EnumOrdinal") // The ordinals of the states are part of the format.
     private static Manifest parse(ByteBuffer in) {
+        var owner = new LogOwner(
+                in.getInt(), in.getInt(), in.getInt(), in.getInt(), in.getInt(), LogOwner.State.values()[in.get()]);
         long startOffset = in.getLong();
         long cleanedOffset = in.getLong();
         boolean hasGaps = in.get() != 0;
@@ -125,16 +130,27 @@ public record ManifestFile(PartitionId id, Path directory) {
                     segments.isEmpty() ? Transactions.NONE : segments.getLast().after()));
         }
         return new Manifest(
-                startOffset, segments, new LeaderEpochs(List.copyOf(epochs)), cleanedOffset, hasGaps, expirations);
+                owner,
+                startOffset,
+                segments,
+                new LeaderEpochs(List.copyOf(epochs)),
+                cleanedOffset,
+                hasGaps,
+                expirations);
     }
 
     /** The content of the file for a manifest. */
+    @SuppressWarnings("EnumOrdinal") // The ordinals of the states are part of the format.
     public byte[] toBytes(Manifest manifest) throws IOException {
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
         out.writeInt(0);
         out.write(identity().array());
-        out.writeLong(0);
+        var owner = manifest.owner();
+        for (int number : List.of(owner.cluster(), owner.epoch(), owner.history(), owner.generation(), owner.group())) {
+            out.writeInt(number);
+        }
+        out.writeByte(owner.state().ordinal());
         out.writeLong(manifest.startOffset());
         out.writeLong(manifest.cleanedOffset());
         out.writeBoolean(manifest.hasGaps());

@@ -28,7 +28,7 @@ public record Tail(long endOffset, int checksum) {
     }
 
     /** Adds the batches that follow a manifest in its active segment and in further ones. */
-    Manifest follow(LogFiles files, Manifest stored, long nowMs) throws IOException {
+    public Manifest follow(LogFiles files, Manifest stored, long nowMs) throws IOException {
         var log = stored.segments().isEmpty() ? stored : followActive(files, stored, nowMs);
         while (Files.exists(new SegmentName(log.endOffset(), 0).log(files.directory()))) {
             var longer = followActive(files, log.rolled(files.directory(), nowMs), nowMs);

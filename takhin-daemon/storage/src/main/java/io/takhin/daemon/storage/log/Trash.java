@@ -2,9 +2,9 @@ package io.takhin.daemon.storage.log;
 
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
-import io.takhin.common.model.TopicId;
+import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.port.log.RemovalRule;
-import io.takhin.daemon.port.log.RemovalRule.Need;
+import io.takhin.daemon.storage.log.TrashName.Kind;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -23,8 +23,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
@@ -33,51 +31,33 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Files and directories that are being deleted: {@code .trash} beside the topics' directories. Moving one there frees
- * its name at once, while responses that are being sent can still read it. Thread-safe.
- *
- * <p>What a user's command or config has deleted leaves the disk after its delay. All other records leave the disk only
- * if the {@link RemovalRule} then classifies them as spare. The names tell the next process which is which:
- *
- * <pre>
- * deleted-[name].[n]                     what was deleted
- * copy-[topic]-[p].[topicId].[n]/        records of a partition
- * stray-[topic]-[p].[topicId].[n]/       the same, kept for at least a day
- * stray-[topic]-[p]_[file].[n]           a segment of a partition, kept for at least a day
- * stray-[name].[n]                       other files that are kept for at least a day
- * </pre>
+ * its name at once, while responses that are being sent can still read it. The caller decides how an entry is kept, and
+ * its {@link TrashName} records that; {@link #deleteDue} deletes it when its time is over and no recovery may need it.
+ * Thread-safe.
  */
 public final class Trash {
 
     private static final Logger LOG = LoggerFactory.getLogger(Trash.class);
-    private static final String COPY = "copy-";
-    private static final String KEPT = "stray-";
-    private static final String INTERRUPTED = COPY + "interrupted";
-    private static final Pattern OF_PARTITION = Pattern.compile("-(\\d{1,9})\\.([\\w-]{22})\\.\\d+$");
     private static final String LAST_COPY = "they may be the last copy";
-    private static final long KEPT_MS = Duration.ofDays(1).toMillis();
+    private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
     /** An entry that is not deleted before a time on the monotonic clock. */
-    private record Entry(long dueNanos, @Nullable PartitionId partition) {}
+    private record Entry(Kind kind, @Nullable PartitionId partition, long dueNanos) {}
 
     private final Path directory;
     private final Time time;
     private final AtomicLong count = new AtomicLong();
     private final Map<Path, Entry> entries = new ConcurrentHashMap<>();
 
-    /** For each truncated file, the latest trash entry that holds its removed end. */
-    private final Map<Path, Path> tails = new ConcurrentHashMap<>();
+    /** For each truncated file, the latest entry that holds its removed end. */
+    private final Map<Path, Path> ends = new ConcurrentHashMap<>();
 
-    /** Until when all removed records are kept, on the monotonic clock. */
-    private volatile long keepUntilNanos;
-
-    private volatile RemovalRule rule = RemovalRule.NONE;
-    private volatile boolean hasRule;
+    private volatile RemovalRule rule = _ -> RecoveryNeed.MAY_BE_LAST_COPY;
 
     /** The trash of the logs in a directory. */
     public Trash(Path logs, Time time) {
         this.directory = logs.resolve(".trash");
         this.time = time;
-        this.keepUntilNanos = time.nanoseconds();
     }
 
     /** Takes over the entries that the previous process has left. */
@@ -91,41 +71,25 @@ public final class Trash {
                 long ageMs = time.milliseconds()
                         - Files.getLastModifiedTime(entry, LinkOption.NOFOLLOW_LINKS)
                                 .toMillis();
-                schedule(entry, is(KEPT, entry) ? Math.clamp(KEPT_MS - ageMs, 0, KEPT_MS) : 0);
+                schedule(
+                        entry, TrashName.parse(entry).kind() == Kind.STRAY ? Math.clamp(DAY_MS - ageMs, 0, DAY_MS) : 0);
             }
         }
-        if (entries.containsKey(directory.resolve(INTERRUPTED))) {
-            follow(RemovalRule.always(Need.MAY_BE_LAST_COPY));
-        }
     }
 
-    /** Replaces the removal rule. Until a rule is set, no copy is deleted, and truncations make no copies. */
+    /** Replaces the removal rule. Until a rule is set, all records may be the last copy. */
     public void follow(RemovalRule next) {
         rule = next;
-        hasRule = true;
     }
 
-    /** Sets whether the records that are removed within the next day are kept for a day, whatever the rule says. */
-    public void keepTruncated(boolean keep) {
-        keepUntilNanos = time.nanoseconds() + (keep ? TimeUnit.MILLISECONDS.toNanos(KEPT_MS) : 0);
-    }
-
-    private boolean keepsAll() {
-        return time.nanoseconds() - keepUntilNanos < 0;
-    }
-
-    private Need need(PartitionId partition) {
-        return keepsAll() ? Need.KEPT : rule.of(partition);
-    }
-
-    /** Whether the logs of a topic must be removed with {@link #takeLog}. */
-    public boolean mayNeed(TopicId topic) {
-        return keepsAll() || rule.mayExist(topic);
+    /** Whether a recovery may need the records that are removed from a partition now. */
+    public RecoveryNeed need(PartitionId partition) {
+        return rule.of(partition);
     }
 
     /** Deletes a file or directory if it exists, and returns its path until the delay is over. Does not sync. */
     public Path take(Path victim, long delayMs) throws IOException {
-        var target = free(n -> "deleted-" + shortName(victim) + "." + n);
+        var target = free(TrashName.of(Kind.DELETED, victim));
         try {
             schedule(Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE), delayMs);
         } catch (IOException e) {
@@ -136,180 +100,136 @@ public final class Trash {
     }
 
     /**
-     * Like {@link #take} for the directory of a log whose partition continues.
+     * Like {@link #take} for the directory of a log whose partition may continue.
      *
      * @throws IOException if it can't be moved and is not spare; it stays in place then
      */
-    public Path takeLog(PartitionId partition, Path log, long delayMs) throws IOException {
-        var need = need(partition);
-        var target = free(need, partition, log);
+    Path takeLog(PartitionId partition, Path log, RecoveryNeed need, long delayMs) throws IOException {
+        var target = free(TrashName.of(partition, log, need));
         try {
             Files.createDirectories(directory);
             Files.move(log, target, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            if (need != Need.SPARE) {
+            if (need != RecoveryNeed.SPARE) {
                 throw e;
             }
             return take(log, delayMs);
         }
-        added(log, target, delayMs);
+        added(log, target, delayMs, LAST_COPY);
         return target;
     }
 
-    /** Called before a truncation of a log removes the batches of a file from a position on. */
-    public void truncating(PartitionId partition, Path file, long position) throws IOException {
-        if (!Files.isRegularFile(file) || Files.size(file) <= position) {
+    /** Removes a file or directory that an operator may still want, and keeps it for a day. Does not sync. */
+    public void keep(Path victim, String reason) throws IOException {
+        Files.createDirectories(directory);
+        added(
+                victim,
+                Files.move(victim, free(TrashName.of(Kind.STRAY, victim)), StandardCopyOption.ATOMIC_MOVE),
+                0,
+                reason);
+    }
+
+    /** Like {@link #keep}, but the file stays in place until the caller removes it. */
+    public void keepCopy(Path file, String reason) throws IOException {
+        var target = free(TrashName.of(Kind.STRAY, file));
+        copy(file, 0, target, target);
+        added(file, target, 0, reason);
+    }
+
+    /**
+     * Keeps a copy of a segment from a position on, before the caller truncates it there. If one of the last two copies
+     * of that file is a prefix of the other, only the longer one stays: a failing repair removes the same batches in
+     * each attempt.
+     */
+    void keepEnd(PartitionId partition, Path file, long position, RecoveryNeed need) throws IOException {
+        var name = Objects.requireNonNull(file.getFileName());
+        var entry = free(TrashName.of(partition, Objects.requireNonNull(file.getParent()), need));
+        copy(file, position, entry, entry.resolve(name));
+        added(file, entry, 0, LAST_COPY);
+        var earlier = ends.put(file, entry);
+        if (earlier == null || !TrashName.parse(earlier).equals(TrashName.parse(entry))) {
             return;
         }
-        var need = need(partition);
-        if (need == Need.SPARE) {
-            return;
-        }
-        var target = Files.createDirectories(free(need, partition, Objects.requireNonNull(file.getParent())));
         try {
-            copy(file, position, target.resolve(file.getFileName()));
-        } catch (IOException e) {
-            DurableFiles.deleteTree(target);
-            throw e;
-        }
-        added(file, target, 0);
-        try {
-            dropRepeated(file, target);
+            long same = Files.mismatch(earlier.resolve(name), entry.resolve(name));
+            if (same < 0 || same == Files.size(earlier.resolve(name))) {
+                delete(earlier);
+            } else if (same == Files.size(entry.resolve(name))) {
+                ends.put(file, earlier);
+                delete(entry);
+            }
         } catch (NoSuchFileException e) {
             LOG.atDebug().setCause(e).log("A copy has expired while it was compared");
         }
     }
 
-    /**
-     * Keeps only the longer of two copies of a file's truncated end if one is a prefix of the other. A repair on a full
-     * disk writes and removes the same batches in each attempt.
-     */
-    private void dropRepeated(Path file, Path entry) throws IOException {
-        var earlier = tails.put(file, entry);
-        if (earlier == null || is(KEPT, earlier) != is(KEPT, entry)) {
-            return;
-        }
-        var name = file.getFileName();
-        long same = Files.mismatch(earlier.resolve(name), entry.resolve(name));
-        if (same < 0 || same == Files.size(earlier.resolve(name))) {
-            delete(earlier);
-        } else if (same == Files.size(entry.resolve(name))) {
-            tails.put(file, earlier);
-            delete(entry);
-        }
-    }
-
-    private void delete(Path entry) throws IOException {
-        entries.remove(entry);
-        DurableFiles.deleteTree(entry);
-    }
-
-    /**
-     * Records that logs may end with records copied from a lost node, so that the next start keeps the data that it
-     * truncates.
-     */
-    public void copyInterrupted() throws IOException {
-        schedule(
-                Files.createDirectories(directory.resolve(INTERRUPTED)),
-                Duration.ofMinutes(1).toMillis());
-    }
-
-    /** Removes a file or directory that an operator may still want, and keeps it for a day. Does not sync. */
-    public void keep(Path victim, String reason) throws IOException {
-        var target = free(n -> KEPT + keptName(victim) + "." + n);
-        Files.createDirectories(directory);
-        kept(victim, Files.move(victim, target, StandardCopyOption.ATOMIC_MOVE), reason);
-    }
-
-    /** Like {@link #keep}, but the file stays in place until the caller removes it. */
-    public void keepCopy(Path file, String reason) throws IOException {
-        var target = free(n -> KEPT + keptName(file) + "." + n);
-        Files.createDirectories(directory);
-        schedule(target, KEPT_MS);
-        copy(file, 0, target);
-        kept(file, target, reason);
-    }
-
-    private static void copy(Path file, long position, Path target) throws IOException {
-        if (position == 0) {
-            try {
-                Files.createLink(target, file);
-                return;
-            } catch (FileSystemException e) {
-                LOG.atDebug().setCause(e).log("Could not link a file, so it is copied");
-            }
-        }
-        try (var in = Files.newInputStream(file)) {
-            in.skipNBytes(position);
-            Files.copy(in, target);
-        }
-        DurableFiles.syncFile(target);
-    }
-
-    private void added(Path victim, Path target, long delayMs) {
-        if (is(KEPT, target)) {
-            kept(victim, target, LAST_COPY);
-        } else {
-            schedule(target, delayMs);
-        }
-    }
-
-    private void kept(Path victim, Path target, String reason) {
+    /** Copies the end of a file to {@code target}, which is {@code entry} or lies in it. A failure leaves no entry. */
+    private static void copy(Path file, long position, Path entry, Path target) throws IOException {
         try {
-            Files.setLastModifiedTime(target, FileTime.fromMillis(time.milliseconds()));
+            Files.createDirectories(Objects.requireNonNull(target.getParent()));
+            if (position > 0 || !link(file, target)) {
+                try (var in = Files.newInputStream(file)) {
+                    in.skipNBytes(position);
+                    Files.copy(in, target);
+                }
+                DurableFiles.syncFile(target);
+            }
         } catch (IOException e) {
-            LOG.atDebug()
-                    .setCause(e)
-                    .log("The file has another owner, so a restart counts its day from its last change");
+            DurableFiles.deleteTree(entry);
+            throw e;
         }
-        schedule(target, KEPT_MS);
-        LOG.atWarn()
-                .addKeyValue("from", victim)
-                .addKeyValue("to", target)
-                .addKeyValue("reason", reason)
-                .log("Moved records to the trash, where they are kept for a day, and until a recovery is"
-                        + " acknowledged; takhin node restore-topic reads such directories");
     }
 
-    private Path free(Need need, PartitionId partition, Path log) {
-        return free(n -> (need == Need.KEPT ? KEPT : COPY) + shortName(log).replaceFirst("-\\d+$", "") + "-"
-                + partition.partition() + "." + partition.topicId() + "." + n);
+    private static boolean link(Path file, Path target) throws IOException {
+        try {
+            Files.createLink(target, file);
+            return true;
+        } catch (FileSystemException e) {
+            return false;
+        }
     }
 
-    private Path free(LongFunction<String> name) {
-        return Stream.generate(() -> directory.resolve(name.apply(count.incrementAndGet())))
+    private Path free(TrashName name) {
+        return Stream.generate(() -> directory.resolve(name.numbered(count.incrementAndGet())))
                 .filter(path -> !entries.containsKey(path) && !Files.exists(path))
                 .findFirst()
                 .orElseThrow();
     }
 
-    /**
-     * Shortens a name for the trash, because the name of a partition's directory may already have the maximum length.
-     */
-    private static String shortName(Path victim) {
-        return "%.100s".formatted(victim.getFileName());
-    }
-
-    /** A segment's file name does not show its partition, so the name in the trash begins with the directory's name. */
-    private static String keptName(Path victim) {
-        return victim.toString().endsWith(".log") && Files.isRegularFile(victim)
-                ? shortName(Objects.requireNonNull(victim.getParent())) + "_" + shortName(victim)
-                : shortName(victim);
-    }
-
-    private static boolean is(String prefix, Path entry) {
-        return String.valueOf(entry.getFileName()).startsWith(prefix);
+    private void added(Path victim, Path entry, long delayMs, String reason) {
+        if (TrashName.parse(entry).kind() != Kind.STRAY) {
+            schedule(entry, delayMs);
+            return;
+        }
+        try {
+            Files.setLastModifiedTime(entry, FileTime.fromMillis(time.milliseconds()));
+        } catch (IOException e) {
+            LOG.atDebug()
+                    .setCause(e)
+                    .log("The file has another owner, so a restart counts its day from its last change");
+        }
+        schedule(entry, DAY_MS);
+        LOG.atWarn()
+                .addKeyValue("from", victim)
+                .addKeyValue("to", entry)
+                .addKeyValue("reason", reason)
+                .log("Moved records to the trash, where they are kept for a day, and until a recovery is"
+                        + " acknowledged; takhin node restore-topic reads such directories");
     }
 
     private void schedule(Path entry, long delayMs) {
-        var name = OF_PARTITION.matcher(entry.toString());
+        var name = TrashName.parse(entry);
         entries.put(
                 entry,
                 new Entry(
-                        time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(delayMs),
-                        name.find()
-                                ? new PartitionId(TopicId.parse(name.group(2)), Integer.parseInt(name.group(1)))
-                                : null));
+                        name.kind(),
+                        name.partition().orElse(null),
+                        time.nanoseconds() + TimeUnit.MILLISECONDS.toNanos(delayMs)));
+    }
+
+    private void delete(Path entry) throws IOException {
+        entries.remove(entry);
+        DurableFiles.deleteTree(entry);
     }
 
     /** The directories with records of each partition. */
@@ -323,29 +243,26 @@ public final class Trash {
         return copies;
     }
 
-    /** The directories of a whole topic that were given to {@link #keep}. */
-    public List<Path> keptOf(TopicId topic) {
-        return entries.keySet().stream()
-                .filter(entry -> is(KEPT + topic + ".", entry))
-                .sorted()
-                .toList();
-    }
-
-    /** Deletes the entries whose delay is over, unless the rule keeps them. One thread at a time calls it. */
+    /**
+     * Deletes the entries whose time is over, unless a recovery may need them. A copy that a recovery does need begins
+     * its day. One thread at a time calls it.
+     */
     public void deleteDue() {
-        tails.values().retainAll(entries.keySet());
+        ends.values().retainAll(entries.keySet());
         entries.forEach((path, entry) -> {
-            boolean due = time.nanoseconds() - entry.dueNanos >= 0;
-            var need = Need.SPARE;
-            if (is(COPY, path) || (due && is(KEPT, path))) {
-                need = hasRule ? rule.of(entry.partition) : Need.MAY_BE_LAST_COPY;
-            }
+            var need = entry.kind == Kind.DELETED ? RecoveryNeed.SPARE : rule.of(entry.partition);
             try {
-                if (need == Need.SPARE && due) {
+                if (need == RecoveryNeed.SPARE && time.nanoseconds() - entry.dueNanos >= 0) {
                     delete(path);
-                } else if (need == Need.KEPT && is(COPY, path) && entry.partition != null) {
-                    var name = String.valueOf(path.getFileName()).substring(COPY.length());
-                    kept(path, Files.move(path, free(n -> KEPT + name.replaceFirst("\\d+$", "") + n)), LAST_COPY);
+                } else if (need == RecoveryNeed.KEPT && entry.kind == Kind.COPY) {
+                    added(
+                            path,
+                            Files.move(
+                                    path,
+                                    free(new TrashName(
+                                            Kind.STRAY, TrashName.parse(path).label()))),
+                            0,
+                            LAST_COPY);
                     entries.remove(path);
                 }
             } catch (IOException e) {

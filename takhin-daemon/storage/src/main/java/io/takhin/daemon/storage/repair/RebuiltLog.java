@@ -215,7 +215,14 @@ final class RebuiltLog implements Closeable {
             content = 31 * content + segment.content().checksum();
         }
         var expirations = old.expirations().rewritten(gapsEnd, content);
-        var rebuilt = new Manifest(0, segments, epochs.before(endOffset), 0, old.hasGaps() || gapsEnd > 0, expirations)
+        var rebuilt = new Manifest(
+                        old.owner(),
+                        0,
+                        segments,
+                        epochs.before(endOffset),
+                        0,
+                        old.hasGaps() || gapsEnd > 0,
+                        expirations)
                 .startingAt(startOffset);
         var replaced =
                 files.list().stream().filter(name -> !rebuilt.names(name)).toList();

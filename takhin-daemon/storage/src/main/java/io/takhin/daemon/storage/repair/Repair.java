@@ -1,7 +1,6 @@
 package io.takhin.daemon.storage.repair;
+
 import io.takhin.daemon.port.log.CopySourceException;
-
-
 import io.takhin.daemon.port.log.ReplicaStore;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.Manifest;
@@ -42,8 +41,8 @@ public final class Repair {
                             .orElse(null);
                     if (batch == null) {
                         batch = peer.after(offset)
-                                .orElseThrow(
-                                        () -> new CopySourceException("the other replica has no records at offset " + offset));
+                                .orElseThrow(() -> new CopySourceException(
+                                        "the other replica has no records at offset " + offset));
                         copied++;
                     }
                     if (BatchBytes.leavesGap(offset, batch) || !out.fits(batch, endOffset)) {

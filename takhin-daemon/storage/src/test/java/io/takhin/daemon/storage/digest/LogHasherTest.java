@@ -45,7 +45,7 @@ class LogHasherTest {
     @BeforeEach
     void open() throws IOException {
         store = new DiskLogStore(StorageOptions.in(directory), new KafkaTopicConfigRules(Map.of()));
-        store.open(List.of(), (_, _) -> {});
+        store.open("test", List.of(), (_, _) -> {});
     }
 
     @AfterEach

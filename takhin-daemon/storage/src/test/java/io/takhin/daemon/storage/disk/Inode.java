@@ -176,4 +176,14 @@ final class Inode {
         copy.sync();
         return copy;
     }
+
+    /** A copy of this tree as processes see it. */
+    Inode copyTree() {
+        var copy = new Inode(isDirectory);
+        copy.modified = modified;
+        copy.bytes = Arrays.copyOf(bytes, size);
+        copy.size = size;
+        entries.forEach((name, child) -> copy.entries.put(name, child.copyTree()));
+        return copy;
+    }
 }

@@ -113,13 +113,16 @@ final class MemoryChannel extends FileChannel {
     }
 
     @Override
-    public long transferTo(long at, long count, WritableByteChannel target) {
-        throw new UnsupportedOperationException();
+    public long transferTo(long at, long count, WritableByteChannel target) throws IOException {
+        var bytes = ByteBuffer.allocate(Math.clamp(size() - at, 0, (int) Math.min(count, Integer.MAX_VALUE)));
+        var _ = read(bytes, at);
+        return target.write(bytes.flip());
     }
 
     @Override
-    public long transferFrom(ReadableByteChannel source, long at, long count) {
-        throw new UnsupportedOperationException();
+    public long transferFrom(ReadableByteChannel source, long at, long count) throws IOException {
+        var bytes = ByteBuffer.allocate((int) Math.min(count, 4096));
+        return source.read(bytes) <= 0 ? 0 : write(bytes.flip(), at);
     }
 
     @Override

@@ -28,6 +28,8 @@ public final class MemoryDisk extends FileSystem {
     private final MemoryProvider provider = new MemoryProvider(this);
     private Inode root = new Inode(true);
     private long changes;
+    private long changesMax = CHANGES_MAX;
+    private long removals;
     private long crashAt = Long.MAX_VALUE;
     private long fullAt = Long.MAX_VALUE;
     private long syncFailsAt = Long.MAX_VALUE;
@@ -145,12 +147,34 @@ public final class MemoryDisk extends FileSystem {
         root = root.afterPowerLoss(random, random.nextInt(4) * 0.3);
     }
 
+    /** Lifts the limit on the number of changes, for a long history. */
+    public MemoryDisk unlimited() {
+        changesMax = Long.MAX_VALUE;
+        return this;
+    }
+
+    /** The number of renames and deletions so far. */
+    public long removals() {
+        return removals;
+    }
+
+    void removed() {
+        removals++;
+    }
+
+    /** A disk with the files that a process sees now. */
+    public MemoryDisk copy() {
+        var copy = new MemoryDisk();
+        copy.root = root.copyTree();
+        return copy;
+    }
+
     Inode root() {
         return root;
     }
 
     void beforeChange() {
-        if (changes > CHANGES_MAX) {
+        if (changes > changesMax) {
             throw new AssertionError("the writing does not end");
         }
         if (changes++ >= crashAt) {

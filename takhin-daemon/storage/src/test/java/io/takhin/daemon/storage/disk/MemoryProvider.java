@@ -167,6 +167,7 @@ final class MemoryProvider extends FileSystemProvider {
             throw new DirectoryNotEmptyException(path.toString());
         }
         disk.beforeChange();
+        disk.removed();
         get(path.getParent()).change(entries -> entries.remove(name(path)));
     }
 
@@ -185,6 +186,7 @@ final class MemoryProvider extends FileSystemProvider {
         if (!exists(target)) {
             disk.requireSpace();
         }
+        disk.removed();
         Consumer<Map<String, Inode>> unlink = entries -> entries.remove(name(source));
         Consumer<Map<String, Inode>> link = entries -> entries.put(name(target), inode);
         if (source.getParent().equals(target.getParent())) {
@@ -254,7 +256,7 @@ final class MemoryProvider extends FileSystemProvider {
 
     @Override
     public boolean isSameFile(Path path, Path other) {
-        throw new UnsupportedOperationException();
+        return path.equals(other);
     }
 
     @Override

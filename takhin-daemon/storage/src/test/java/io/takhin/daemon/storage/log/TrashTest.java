@@ -1,4 +1,4 @@
-package io.takhin.daemon.storage;
+package io.takhin.daemon.storage.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,9 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
-import io.takhin.daemon.port.log.RemovalRule;
-import io.takhin.daemon.port.log.RemovalRule.Need;
-import io.takhin.daemon.storage.log.Trash;
+import io.takhin.daemon.core.replica.RecoveryNeed;
+import io.takhin.daemon.storage.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,31 +39,31 @@ class TrashTest {
 
     @Test
     void keepsAMovedLogOverARestartWhileItMayBeTheLastCopy() throws IOException {
-        trash.takeLog(PARTITION, log, 0);
+        trash.takeLog(PARTITION, log, RecoveryNeed.SPARE, 0);
         start();
 
         trash.deleteDue();
-        assertEquals(1, entriesAfter(Duration.ofDays(2), Need.MAY_BE_LAST_COPY));
+        assertEquals(1, entriesAfter(Duration.ofDays(2), RecoveryNeed.MAY_BE_LAST_COPY));
         assertEquals(Set.of(PARTITION), trash.copies().keySet());
-        assertEquals(0, entriesAfter(Duration.ZERO, Need.SPARE));
+        assertEquals(0, entriesAfter(Duration.ZERO, RecoveryNeed.SPARE));
     }
 
     @Test
     void keepsALogForADayAlsoIfTheRecoveryIsAcknowledgedAtOnce() throws IOException {
-        trash.takeLog(PARTITION, log, 60_000);
-        assertEquals(1, entriesAfter(Duration.ZERO, Need.KEPT));
+        trash.takeLog(PARTITION, log, RecoveryNeed.SPARE, 60_000);
+        assertEquals(1, entriesAfter(Duration.ZERO, RecoveryNeed.KEPT));
         start();
 
-        assertEquals(1, entriesAfter(Duration.ofHours(23), Need.SPARE));
-        assertEquals(1, entriesAfter(Duration.ofDays(2), Need.KEPT));
-        assertEquals(0, entriesAfter(Duration.ZERO, Need.SPARE));
+        assertEquals(1, entriesAfter(Duration.ofHours(23), RecoveryNeed.SPARE));
+        assertEquals(1, entriesAfter(Duration.ofDays(2), RecoveryNeed.KEPT));
+        assertEquals(0, entriesAfter(Duration.ZERO, RecoveryNeed.SPARE));
     }
 
     @Test
     void freesWhatWasDeletedWhateverItsName() throws IOException {
         trash.take(Files.createDirectory(logs.resolve("stray-cats-0")), 0);
 
-        assertEquals(0, entriesAfter(Duration.ZERO, Need.KEPT));
+        assertEquals(0, entriesAfter(Duration.ZERO, RecoveryNeed.KEPT));
     }
 
     @Test
@@ -72,47 +71,29 @@ class TrashTest {
         Files.delete(logs.resolve(".trash"));
         Files.createFile(logs.resolve(".trash"));
 
-        trash.follow(RemovalRule.always(Need.MAY_BE_LAST_COPY));
-        assertThrows(IOException.class, () -> trash.takeLog(PARTITION, log, 0));
+        assertThrows(IOException.class, () -> trash.takeLog(PARTITION, log, RecoveryNeed.MAY_BE_LAST_COPY, 0));
         assertTrue(Files.exists(log));
 
-        trash.follow(RemovalRule.NONE);
-        trash.takeLog(PARTITION, log, 0);
+        trash.takeLog(PARTITION, log, RecoveryNeed.SPARE, 0);
         assertFalse(Files.exists(log));
     }
 
     @Test
     void keepsOnlyTheLongestOfEqualEnds() throws IOException {
-        trash.follow(RemovalRule.always(Need.KEPT));
 
         for (var content : List.of("-ab", "-abc", "-abc", "-a")) {
-            trash.truncating(PARTITION, Files.writeString(log.resolve("0.log"), content), 1);
+            trash.keepEnd(PARTITION, Files.writeString(log.resolve("0.log"), content), 1, RecoveryNeed.KEPT);
         }
-        assertEquals(1, entriesAfter(Duration.ZERO, Need.KEPT));
+        assertEquals(1, entriesAfter(Duration.ZERO, RecoveryNeed.KEPT));
         assertEquals(
                 "abc", Files.readString(trash.copies().get(PARTITION).getFirst().resolve("0.log")));
 
-        trash.truncating(PARTITION, Files.writeString(log.resolve("0.log"), "-ax"), 1);
-        assertEquals(2, entriesAfter(Duration.ZERO, Need.KEPT));
+        trash.keepEnd(PARTITION, Files.writeString(log.resolve("0.log"), "-ax"), 1, RecoveryNeed.KEPT);
+        assertEquals(2, entriesAfter(Duration.ZERO, RecoveryNeed.KEPT));
     }
 
-    @Test
-    void aStartKeepsTheEndsOfLogsOnlyAfterAnInterruptedCopy() throws IOException {
-        var segment = Files.writeString(log.resolve("0.log"), "abc");
-        trash.truncating(PARTITION, segment, 1);
-        assertEquals(Set.of(), trash.copies().keySet());
-
-        trash.copyInterrupted();
-        entriesAfter(Duration.ofDays(2), Need.KEPT);
-        start();
-        trash.truncating(PARTITION, segment, 1);
-
-        assertEquals(Set.of(PARTITION), trash.copies().keySet());
-        assertEquals(0, entriesAfter(Duration.ZERO, Need.SPARE));
-    }
-
-    private int entriesAfter(Duration duration, Need need) {
-        trash.follow(RemovalRule.always(need));
+    private int entriesAfter(Duration duration, RecoveryNeed need) {
+        trash.follow(_ -> need);
         time.advanceMs(duration.toMillis());
         trash.deleteDue();
         return logs.resolve(".trash").toFile().list().length;
