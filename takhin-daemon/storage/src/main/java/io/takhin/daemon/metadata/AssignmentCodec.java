@@ -6,6 +6,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /** Encodes a topic's replica assignment within its map entry. {@link EntryCodec} describes the format. */
 final class AssignmentCodec {
@@ -21,10 +22,10 @@ final class AssignmentCodec {
         int before = 0;
         for (int partition = 0; partition < nodes.size(); partition++) {
             if (!nodes.get(partition).isEmpty()) {
-                writeVarint(out, partition - before);
-                writeVarint(out, nodes.get(partition).size());
+                ByteUtils.writeUnsignedVarint(partition - before, out);
+                ByteUtils.writeUnsignedVarint(nodes.get(partition).size(), out);
                 for (int id : nodes.get(partition)) {
-                    writeVarint(out, id);
+                    ByteUtils.writeUnsignedVarint(id, out);
                 }
                 before = partition;
             }
@@ -55,15 +56,6 @@ final class AssignmentCodec {
             nodes.add(ids);
         }
         return new ReplicaAssignment(nodes);
-    }
-
-    private static void writeVarint(DataOutputStream out, int number) throws IOException {
-        int left = number;
-        while ((left & -CONTINUATION_BIT) != 0) {
-            out.writeByte(left | CONTINUATION_BIT);
-            left >>>= LOW_BITS;
-        }
-        out.writeByte(left);
     }
 
     private static int readVarint(DataInputStream in) throws IOException {

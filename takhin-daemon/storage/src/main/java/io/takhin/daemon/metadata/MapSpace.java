@@ -1,5 +1,6 @@
 package io.takhin.daemon.metadata;
 
+import io.takhin.common.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -54,10 +55,7 @@ final class MapSpace extends NoOpPosixAPI {
             while (page.hasRemaining() && channel.read(page, at + page.position()) > 0) {
                 // Reads until the buffer is full or the file ends.
             }
-            page.flip();
-            while (page.hasRemaining()) {
-                channel.write(page, at + page.position());
-            }
+            DurableFiles.writeFully(channel.position(at), page.flip());
         }
     }
 }

@@ -118,8 +118,7 @@ public record Manifest(
     Manifest rolled(Path directory, long nowMs) throws IOException {
         var sealed = segments.isEmpty() ? this : withActive(segments.getLast().sealed(directory));
         var next = Segment.empty(new SegmentName(endOffset(), 0), transactions(), nowMs);
-        return new Manifest(
-                owner, startOffset, sealed.segments.plus(next), epochs, cleanedOffset, hasGaps, expirations);
+        return with(sealed.segments.plus(next));
     }
 
     Manifest with(Expirations newExpirations) {
@@ -132,14 +131,11 @@ public record Manifest(
     }
 
     Manifest withActive(Segment active) {
-        return new Manifest(
-                owner,
-                startOffset,
-                segments.with(segments.size() - 1, active),
-                epochs,
-                cleanedOffset,
-                hasGaps,
-                expirations);
+        return with(segments.with(segments.size() - 1, active));
+    }
+
+    private Manifest with(PVector<Segment> newSegments) {
+        return new Manifest(owner, startOffset, newSegments, epochs, cleanedOffset, hasGaps, expirations);
     }
 
     /** The log with one more batch in its active segment, see {@link Segment#plus}. */

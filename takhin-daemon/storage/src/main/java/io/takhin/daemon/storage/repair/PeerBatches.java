@@ -38,11 +38,6 @@ final class PeerBatches {
         return ended ? Optional.empty() : Optional.of(BatchBytes.at(chunk, chunk.position()));
     }
 
-    /** See {@link ReplicaStore.Batches#requireRoom}. */
-    void requireRoom(long bytes) {
-        peer.requireRoom(bytes);
-    }
-
     /** The expirations of the log that the last batch came from. */
     Expirations expirations() {
         return expirations;
