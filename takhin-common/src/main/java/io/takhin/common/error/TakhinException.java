@@ -30,6 +30,11 @@ public final class TakhinException extends RuntimeException {
         return new TakhinException(AdminError.of(code, message), cause);
     }
 
+    /** The error of a request whose deadline has passed, and that can be repeated. */
+    public static TakhinException timedOut(String message, Applied applied, String hint) {
+        return new TakhinException(new AdminError(ErrorCode.DEADLINE, message, true, applied, hint));
+    }
+
     /** A copy with the next step to try. */
     public TakhinException withHint(String hint) {
         return new TakhinException(error.withHint(hint), getCause());

@@ -119,7 +119,8 @@ record RaftNodeConfig(Configuration configuration) {
                 usual.segmentBytes(),
                 usual.entriesKept(),
                 configuration.raft().replaceAfter(),
-                configuration.raft().copyBytesPerSecond().bytes());
+                configuration.raft().copyBytesPerSecond().bytes(),
+                RaftOptions.Waits.usual(configuration.raft().electionTimeout().multipliedBy(2)));
     }
 
     private static Duration atLeastASecond(Duration interval) {

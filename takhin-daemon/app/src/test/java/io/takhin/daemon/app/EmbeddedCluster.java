@@ -25,6 +25,7 @@ import io.takhin.daemon.app.certificate.ClusterKey;
 import io.takhin.daemon.app.logging.DaemonLog;
 import io.takhin.daemon.app.logging.JsonLineEncoder;
 import io.takhin.daemon.app.logging.RecentLog;
+import io.takhin.daemon.cluster.OtherWaits;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.admission.RemovedMark;
 import io.takhin.daemon.cluster.node.NodeIdentity;
@@ -111,7 +112,7 @@ final class EmbeddedCluster extends TestCluster implements AutoCloseable {
 
     /** Creates a cluster that reports lost entries, recovers, and gives replicas to returning nodes sooner. */
     static EmbeddedCluster withShortWaits(Path directory, int count) {
-        return new EmbeddedCluster(directory, count, options -> options.withWaits(SHORT_WAITS));
+        return new EmbeddedCluster(directory, count, options -> OtherWaits.in(options, SHORT_WAITS));
     }
 
     int[] ids() {

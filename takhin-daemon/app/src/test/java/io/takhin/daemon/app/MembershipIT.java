@@ -20,6 +20,7 @@ import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.recovery.DirectoryReset;
+import io.takhin.daemon.cluster.OtherWaits;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
@@ -257,8 +258,10 @@ class MembershipIT {
 
     private static RaftOptions balancingEarly(RaftOptions options) {
         var usual = options.tuning().waits();
-        return options.withWaits(new RaftOptions.Waits(
-                usual.lease(), usual.election(), usual.steadyForReplicas(), Duration.ofSeconds(2)));
+        return OtherWaits.in(
+                options,
+                new RaftOptions.Waits(
+                        usual.lease(), usual.election(), usual.steadyForReplicas(), Duration.ofSeconds(2)));
     }
 
     private static Set<String> leadersOfData(EmbeddedCluster cluster) {

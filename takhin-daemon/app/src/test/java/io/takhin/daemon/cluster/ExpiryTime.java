@@ -7,6 +7,6 @@ public final class ExpiryTime {
 
     /** In ms since the epoch. */
     public static long of(RaftBackend node) {
-        return node.member().clocks().agreedMs();
+        return node.member.clocks().agreedMs();
     }
 }

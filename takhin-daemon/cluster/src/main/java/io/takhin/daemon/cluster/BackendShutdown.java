@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.node.NodeThreads;
 import io.takhin.daemon.cluster.propose.Peers;
+import io.takhin.raft.apply.RaftGroupMachine;
 import io.takhin.raft.group.RaftNode;
 import java.io.IOException;
 import org.slf4j.Logger;
@@ -13,10 +14,6 @@ record BackendShutdown(RaftGroups groups, Peers peers, RaftNode node, NodeThread
 
     private static final Logger LOG = LoggerFactory.getLogger(BackendShutdown.class);
     private static final long THREADS_SECONDS = 20;
-
-    private interface Part {
-        void close() throws IOException;
-    }
 
     void run() {
         quietly("snapshots", () -> {
@@ -41,9 +38,9 @@ record BackendShutdown(RaftGroups groups, Peers peers, RaftNode node, NodeThread
      * Logs a failure instead of throwing it: the remaining parts must still be closed. Everything is in the Raft log on
      * disk.
      */
-    private static void quietly(String what, Part part) {
+    private static void quietly(String what, RaftGroupMachine.Step part) {
         try {
-            part.close();
+            part.run();
         } catch (IOException | RuntimeException e) {
             LOG.atError().addKeyValue("part", what).setCause(e).log("A part of the node failed to close");
         }

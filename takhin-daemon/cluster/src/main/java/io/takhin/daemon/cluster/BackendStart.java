@@ -33,16 +33,12 @@ public final class BackendStart {
     public static RaftBackend open(RaftOptions options, RaftPorts ports, PeerPort port, LogStore.Progress progress)
             throws IOException {
         var environment = new SystemEnvironment(options, port);
-        boolean opened = false;
         try {
-            var backend = open(options, ports, environment, progress);
-            opened = true;
-            return backend;
-        } finally {
-            if (!opened) {
-                port.close();
-                environment.threads().close(1);
-            }
+            return open(options, ports, environment, progress);
+        } catch (Throwable e) {
+            port.close();
+            environment.threads().close(1);
+            throw e;
         }
     }
 

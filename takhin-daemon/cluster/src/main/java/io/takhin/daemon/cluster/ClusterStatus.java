@@ -2,9 +2,9 @@ package io.takhin.daemon.cluster;
 
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.Problem;
+import io.takhin.daemon.cluster.admin.MemberTasks;
 import io.takhin.daemon.cluster.admission.PeerRegistry;
 import io.takhin.daemon.cluster.group.DataGroupMember;
-import io.takhin.daemon.cluster.group.LostEntries;
 import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.StartupCatchUp;
@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,14 +37,11 @@ record ClusterStatus(
         DataGroupLocations locations,
         StartupCatchUp catchUp,
         PeerRegistry registry,
-        LostEntries lostEntries,
-        Supplier<List<Health.Reason>> polled,
-        BooleanSupplier forming,
-        BooleanSupplier cleared) {
+        MemberTasks tasks) {
 
     ClusterView cluster(boolean closing) {
         var problem = closing ? "the node is stopping" : notReady();
-        var voters = nodeIds(groups.metadata().voters());
+        var voters = groups.metadata().configuration().nodes();
         var nodes = new ArrayList<ClusterView.Node>();
         for (var peer : groups.metadata().members()) {
             nodes.add(member(peer, voters.contains(peer.id())));
@@ -78,41 +74,28 @@ record ClusterStatus(
 
     private ClusterView.Node member(RaftMember peer, boolean voter) {
         int id = peer.id();
-        if (id == options.nodeId()) {
-            var here = self.get();
-            return new ClusterView.Node(
-                    id,
-                    peer.address(),
-                    here.kafka(),
-                    here.admin(),
-                    voter,
-                    true,
-                    here.version(),
-                    here.featureLevel(),
-                    here.listeners(),
-                    here.rack(),
-                    here.security());
-        }
-        var reported = monitor.status(id);
+        var known = id == options.nodeId()
+                ? Optional.of(self.get())
+                : monitor.status(id).map(NodeStatus::node);
         return new ClusterView.Node(
                 id,
                 peer.address(),
-                reported.map(known -> known.kafka()).orElse(""),
-                reported.map(known -> known.admin()).orElse(""),
+                known.map(ClusterView.Node::kafka).orElse(""),
+                known.map(ClusterView.Node::admin).orElse(""),
                 voter,
                 monitor.alive(id),
-                reported.map(NodeStatus::version).orElse(""),
-                reported.map(known -> known.featureLevels().newest()).orElse(0),
-                reported.map(NodeStatus::listeners).orElse(Map.of()),
-                reported.map(NodeStatus::rack).orElse(""),
-                reported.map(NodeStatus::security).orElse(Map.of()));
+                known.map(ClusterView.Node::version).orElse(""),
+                known.map(ClusterView.Node::featureLevel).orElse(0),
+                known.map(ClusterView.Node::listeners).orElse(Map.of()),
+                known.map(ClusterView.Node::rack).orElse(""),
+                known.map(ClusterView.Node::security).orElse(Map.of()));
     }
 
     /** Problems of other nodes, and connection problems between nodes. */
     private List<Health.Reason> problems() {
         var problems = new ArrayList<Health.Reason>();
         registry.problems().forEach(text -> problems.add(Problem.NODE_REFUSED.reason(text)));
-        Stream.of(polled.get(), lostEntries.problems())
+        Stream.of(tasks.problems(), tasks.lostEntries().problems())
                 .flatMap(List::stream)
                 .forEach(own -> problems.add(own.on(options.nodeId())));
         for (var voter : groups.metadata().voters()) {
@@ -180,7 +163,7 @@ record ClusterStatus(
     }
 
     private boolean isMember(int nodeId) {
-        return groups.metadata().members().stream().anyMatch(member -> member.id() == nodeId);
+        return groups.metadata().member(nodeId).isPresent();
     }
 
     /** Returns a problem if a data group with partitions has fewer replicas than it should and could have. */
@@ -229,13 +212,11 @@ record ClusterStatus(
         if (!lagging.isEmpty()) {
             return "the node is catching up with " + String.join(", ", lagging);
         }
-        if (!cleared.getAsBoolean()) {
+        if (!tasks.isCleared()) {
             return "the node has not confirmed that it is still a member";
         }
         var image = groups.image();
-        return image.control().placed().isEmpty()
-                        || image.featureLevel() == FeatureLevel.UNSET
-                        || forming.getAsBoolean()
+        return image.control().placed().isEmpty() || image.featureLevel() == FeatureLevel.UNSET || tasks.isForming()
                 ? "the cluster is being formatted"
                 : "";
     }
@@ -258,12 +239,8 @@ record ClusterStatus(
 
     private boolean canVote(int node, String group) {
         var blocked = node == options.nodeId()
-                ? lostEntries.blocked()
+                ? tasks.lostEntries().blocked()
                 : monitor.status(node).map(NodeStatus::blocked).orElse(List.of());
         return monitor.alive(node) && !blocked.contains(group);
-    }
-
-    private static List<Integer> nodeIds(List<RaftMember> peers) {
-        return peers.stream().map(peer -> peer.id()).sorted().toList();
     }
 }

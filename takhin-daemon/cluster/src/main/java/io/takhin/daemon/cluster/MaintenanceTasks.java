@@ -14,15 +14,12 @@ import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
 import io.takhin.daemon.core.replica.ProducerExpiry;
-import io.takhin.daemon.file.FreeSpaceGuard;
 import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.PartitionScans;
 import io.takhin.daemon.port.Subscription;
-import io.takhin.daemon.port.log.RetentionLimit;
 import io.takhin.daemon.retry.Retry;
 import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.group.ReplicaMaintenance;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -49,9 +46,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
     private final NodeThreads threads;
     private final Runnable hosting;
     private final StartupCatchUp catchUp;
-    private final FreeSpaceGuard space;
-    private final Clock clock;
-    private final RetentionLimit retention;
+    private final RaftPorts ports;
     private final PacedTasks paced;
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
@@ -83,9 +78,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         this.placement = placement;
         this.member = member;
         this.threads = threads;
-        this.space = ports.space();
-        this.clock = ports.clock();
-        this.retention = ports.retention();
+        this.ports = ports;
         this.paced = new PacedTasks(groups.signals()::isAtRest);
     }
 
@@ -179,8 +172,8 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
      * rest.
      */
     private void checkSpace() {
-        space.check();
-        if (space.refusal().isPresent()) {
+        ports.space().check();
+        if (ports.space().refusal().isPresent()) {
             groups.signals().unsettled();
         }
     }
@@ -249,11 +242,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         if (member.clocks().mayBeAhead()) {
             return false;
         }
-        return groups.image()
-                .topic(id.topicId())
-                .filter(topic -> id.partition() < topic.partitionCount()
-                        && mayDelete(topic.groups().get(id.partition())))
-                .isPresent();
+        return groups.image().groupOf(id).filter(this::mayDelete).isPresent();
     }
 
     private void retain(DataGroupMember group) {
@@ -265,7 +254,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 .map(DataGroupImage.Placed::topic)
                 .flatMap(image::partitionsOf)
                 .flatMap(id -> groups.replicas().online(id).stream());
-        retention.expired(logs, member.clocks().agreedMs()).ifPresent(command -> propose(group, command));
+        ports.retention().expired(logs, member.clocks().agreedMs()).ifPresent(command -> propose(group, command));
     }
 
     private void forget(DataGroupMember group) {
@@ -286,7 +275,8 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
                 .collect(Collectors.toMap(DataGroupMember::number, this::fullestFollowerPercent)));
         for (var group : groups.data()) {
             if (group.leads()) {
-                for (var command : memory.relief(group.machine().image(), clock.millis())) {
+                for (var command :
+                        memory.relief(group.machine().image(), ports.clock().millis())) {
                     var _ = group.client()
                             .command(DataGroup.toBytes(command), TIMEOUT)
                             .join();

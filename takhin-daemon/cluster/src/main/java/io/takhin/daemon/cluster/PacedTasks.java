@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -18,18 +19,7 @@ final class PacedTasks {
     private final BooleanSupplier atRest;
     private final List<Task> tasks = new CopyOnWriteArrayList<>();
 
-    private static final class Task {
-        private final long ticks;
-        private final long ticksAtRest;
-        private final Runnable start;
-        private long waitedTicks;
-
-        Task(long ticks, long ticksAtRest, Runnable start) {
-            this.ticks = ticks;
-            this.ticksAtRest = ticksAtRest;
-            this.start = start;
-        }
-    }
+    private record Task(long ticks, long ticksAtRest, Runnable start, AtomicLong waitedTicks) {}
 
     PacedTasks(BooleanSupplier atRest) {
         this.atRest = atRest;
@@ -37,15 +27,15 @@ final class PacedTasks {
 
     /** Adds a task; {@code start} must not block. */
     void add(Duration interval, Duration intervalAtRest, Runnable start) {
-        tasks.add(new Task(interval.dividedBy(TICK), intervalAtRest.dividedBy(TICK), start));
+        tasks.add(new Task(interval.dividedBy(TICK), intervalAtRest.dividedBy(TICK), start, new AtomicLong()));
     }
 
     /** Starts the tasks that are due. */
     void tick() {
         boolean resting = atRest.getAsBoolean();
         for (var task : tasks) {
-            if (++task.waitedTicks >= (resting ? task.ticksAtRest : task.ticks)) {
-                task.waitedTicks = 0;
+            if (task.waitedTicks.incrementAndGet() >= (resting ? task.ticksAtRest : task.ticks)) {
+                task.waitedTicks.set(0);
                 task.start.run();
             }
         }

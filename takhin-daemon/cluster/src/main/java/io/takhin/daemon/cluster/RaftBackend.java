@@ -34,6 +34,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MirrorChange;
 import io.takhin.daemon.core.metadata.RequestedMove;
@@ -54,6 +55,7 @@ import io.takhin.daemon.port.NewPartitions;
 import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.PeerLink;
 import io.takhin.daemon.port.ProducerIdBlock;
+import io.takhin.daemon.port.SaltSecret;
 import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.AppendRequest;
@@ -88,14 +90,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftBackend implements Backend {
 
+    // Shared with tests.
+    final RaftEvents events;
+    final PeerRegistry registry;
+    final Peers peers;
+    final RaftGroups groups;
+    final MemberTasks member;
+
     private final RaftPorts ports;
-    private final RaftEvents events;
     private final NodeThreads threads;
     private final RaftGroupStore directories;
     private final RaftNode node;
-    private final PeerRegistry registry;
-    private final Peers peers;
-    private final RaftGroups groups;
     private final MetadataChanges changes;
     private final TopicChanges topics;
     private final PartitionAppends appends;
@@ -104,7 +109,6 @@ public final class RaftBackend implements Backend {
     private final PartitionViews views;
     private final ClusterStatus status;
     private final IsolationDetector isolation;
-    private final MemberTasks member;
     private final RaftAdmin admin;
     private final MaintenanceTasks maintenance;
     private final RaftPeerLink links;
@@ -160,17 +164,7 @@ public final class RaftBackend implements Backend {
         this.requests = new PartitionRequests(partitions, elsewhere, threads, ports);
         this.views = new PartitionViews(partitions, member.locations());
         this.status = new ClusterStatus(
-                options,
-                ports.self(),
-                groups,
-                member.monitor(),
-                member.locations(),
-                catchUp,
-                registry,
-                member.lostEntries(),
-                member::problems,
-                member::isForming,
-                member::isCleared);
+                options, ports.self(), groups, member.monitor(), member.locations(), catchUp, registry, member);
         this.isolation = new IsolationDetector(groups, options.tuning().electionMax());
         var lastCopies = new LastCopies(groups, catchUp, member.locations(), replicas::mayHaveLostEntries);
         var hosting = new ReplicaHosting(groups, replicas, node, directories, hosted, lastCopies);
@@ -214,26 +208,6 @@ public final class RaftBackend implements Backend {
         catchUp.start();
     }
 
-    RaftEvents events() {
-        return events;
-    }
-
-    MemberTasks member() {
-        return member;
-    }
-
-    RaftGroups localRaftGroups() {
-        return groups;
-    }
-
-    PeerRegistry registry() {
-        return registry;
-    }
-
-    Peers peerClient() {
-        return peers;
-    }
-
     @Override
     public CompletableFuture<Outcome<TopicState>> createTopic(NewTopic topic, ChangeOptions how) {
         return open(() -> topics.create(topic, how));
@@ -252,29 +226,34 @@ public final class RaftBackend implements Backend {
     @Override
     public CompletableFuture<Outcome<ClusterControl>> alterNodeConfigs(
             String node, ConfigChange change, ChangeOptions how) {
-        return open(() -> changes.alterNode(node, change, how));
+        return control(new MetadataCommand.AlterNodeConfigs(node, change.set(), change.remove()), how);
     }
 
     @Override
     public CompletableFuture<Outcome<ClusterControl>> alterConsumerGroupConfigs(
             String group, ConfigChange change, List<ConfigRequester> requesters, ChangeOptions how) {
-        return open(() -> changes.alterConsumerGroupConfigs(group, change, requesters, how));
+        var alter = new MetadataCommand.AlterConsumerGroupConfigs(group, change.set(), change.remove(), requesters);
+        return control(alter, how);
     }
 
     @Override
     public CompletableFuture<Outcome<ClusterControl>> registerBackupWriter(
             String writer, List<String> forgotten, ChangeOptions how) {
-        return open(() -> changes.registerBackupWriter(writer, forgotten, how));
+        return control(new MetadataCommand.RegisterBackupWriter(writer, forgotten), how);
     }
 
     @Override
     public CompletableFuture<Outcome<ClusterControl>> acknowledgeRecovery(ChangeOptions how) {
-        return open(() -> changes.acknowledgeRecovery(how));
+        return control(new MetadataCommand.AcknowledgeRecovery(), how);
     }
 
     @Override
     public CompletableFuture<Outcome<ClusterControl>> reassign(List<RequestedMove> moves, ChangeOptions how) {
-        return open(() -> changes.reassign(moves, how));
+        return control(new MetadataCommand.RequestMoves(moves), how);
+    }
+
+    private CompletableFuture<Outcome<ClusterControl>> control(MetadataCommand command, ChangeOptions how) {
+        return open(() -> changes.ofCluster(command, MetadataImage::control, how));
     }
 
     @Override
@@ -284,7 +263,8 @@ public final class RaftBackend implements Backend {
 
     @Override
     public CompletableFuture<Outcome<SecurityState>> changeSecurity(SecurityChange change, ChangeOptions how) {
-        return open(() -> changes.changeSecurity(change, how));
+        var command = new MetadataCommand.ChangeSecurity(change, SaltSecret.draw());
+        return open(() -> changes.ofCluster(command, MetadataImage::security, how));
     }
 
     @Override
@@ -292,7 +272,7 @@ public final class RaftBackend implements Backend {
         return open(() -> switch (change) {
             case MirrorChange.Promote promote -> topics.promote(promote, how);
             case MirrorChange.DeleteCopy delete -> topics.deleteCopy(delete, how);
-            default -> changes.changeMirror(change, how);
+            default -> changes.ofCluster(new MetadataCommand.ChangeMirror(change), _ -> true, how);
         });
     }
 

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +37,6 @@ final class RaftEvents implements RaftGroupEvents {
     private final FaultHandler faults;
     private final RaftGroupIds ids;
     private final NodeTime time;
-    private final Executor afterLeaving;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final AtomicBoolean failed = new AtomicBoolean();
     private volatile @Nullable Parts parts;
@@ -47,15 +45,9 @@ final class RaftEvents implements RaftGroupEvents {
     record Parts(RaftGroups groups, NodeThreads threads, Peers peers, MemberTasks member, Runnable close) {}
 
     RaftEvents(FaultHandler faults, RaftGroupIds ids, NodeTime time) {
-        this(faults, ids, time, time.after(AFTER_LEAVING));
-    }
-
-    /** Uses another delay to wait for the confirmation of a removal; for tests. */
-    RaftEvents(FaultHandler faults, RaftGroupIds ids, NodeTime time, Executor afterLeaving) {
-        this.time = time;
         this.faults = faults;
         this.ids = ids;
-        this.afterLeaving = afterLeaving;
+        this.time = time;
     }
 
     /** Starts to pass events to these parts. Earlier events need no handling. */
@@ -72,26 +64,25 @@ final class RaftEvents implements RaftGroupEvents {
     public void leading(UUID group) {
         LOG.atInfo().addKeyValue("group", ids.name(group)).log("This node became leader");
         var connected = parts;
-        if (connected != null && group.equals(ids.metadata())) {
+        if (connected == null) {
+            return;
+        }
+        if (group.equals(ids.metadata())) {
             // The metadata leader assigns the cluster id; the command changes nothing if there is one.
             connected.threads.work().execute(() -> connected.member.formatter().format(closing::get));
-        } else if (connected != null) {
+        } else {
             connected.groups.data(ids.number(group)).ifPresent(DataGroupMember::becameLeader);
             connected.threads.work().execute(connected.member.locations().reports()::announceLeadership);
         }
-        if (connected != null) {
-            leaderChanged(connected, group);
-        }
+        leaderChanged(connected, group);
     }
 
     @Override
     public void following(UUID group) {
         LOG.atInfo().addKeyValue("group", ids.name(group)).log("This node is a follower");
         var connected = parts;
-        if (connected != null && !group.equals(ids.metadata())) {
-            connected.groups.data(ids.number(group)).ifPresent(DataGroupMember::becameFollower);
-        }
         if (connected != null) {
+            connected.groups.data(ids.number(group)).ifPresent(DataGroupMember::becameFollower);
             leaderChanged(connected, group);
         }
     }
@@ -145,7 +136,7 @@ final class RaftEvents implements RaftGroupEvents {
         // placement still names this node. The other Raft groups continue.
         if (connected == null
                 || connected.groups.image().control().placed(ids.number(group)).isEmpty()) {
-            afterLeaving.execute(() -> exitUnlessRemoved(group));
+            time.after(AFTER_LEAVING).execute(() -> exitUnlessRemoved(group));
         }
     }
 

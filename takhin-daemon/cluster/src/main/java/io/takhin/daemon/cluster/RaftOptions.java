@@ -80,23 +80,6 @@ public record RaftOptions(
                 tls);
     }
 
-    /** A copy with other waiting times. */
-    public RaftOptions withWaits(Waits waits) {
-        return new RaftOptions(
-                nodeId,
-                listen,
-                raft,
-                clusterId,
-                clusterIdConfigured,
-                dataGroups,
-                initialVoters,
-                directory,
-                replicationFactor,
-                partitions,
-                tuning.withWaits(waits),
-                tls);
-    }
-
     /** The settings of the node's Raft server. */
     public RaftNodeOptions server() {
         return new RaftNodeOptions(
@@ -130,9 +113,12 @@ public record RaftOptions(
     public record Waits(Duration lease, Duration election, Duration steadyForReplicas, Duration steadyForLeadership) {
 
         /** The lease lasts three times as long as a node may be silent, so that it outlasts elections. */
-        static Waits usual(Duration silenceMax) {
+        public static Waits usual(Duration electionMax) {
             return new Waits(
-                    silenceMax.multipliedBy(3), Duration.ofSeconds(4), Duration.ofSeconds(3), Duration.ofSeconds(10));
+                    Tuning.silenceFor(electionMax).multipliedBy(3),
+                    Duration.ofSeconds(4),
+                    Duration.ofSeconds(3),
+                    Duration.ofSeconds(10));
         }
     }
 
@@ -162,48 +148,6 @@ public record RaftOptions(
             long copiedBytesPerSecond,
             Waits waits) {
 
-        /** Creates a tuning with the usual waiting times. */
-        public Tuning(
-                Duration electionMin,
-                Duration electionMax,
-                Duration snapshotInterval,
-                long snapshotBytes,
-                Duration retentionInterval,
-                Duration producerExpiry,
-                long segmentBytes,
-                long entriesKept,
-                Duration replaceAfter,
-                long copiedBytesPerSecond) {
-            this(
-                    electionMin,
-                    electionMax,
-                    snapshotInterval,
-                    snapshotBytes,
-                    retentionInterval,
-                    producerExpiry,
-                    segmentBytes,
-                    entriesKept,
-                    replaceAfter,
-                    copiedBytesPerSecond,
-                    Waits.usual(silenceFor(electionMax)));
-        }
-
-        /** A copy with other waiting times. */
-        public Tuning withWaits(Waits other) {
-            return new Tuning(
-                    electionMin,
-                    electionMax,
-                    snapshotInterval,
-                    snapshotBytes,
-                    retentionInterval,
-                    producerExpiry,
-                    segmentBytes,
-                    entriesKept,
-                    replaceAfter,
-                    copiedBytesPerSecond,
-                    other);
-        }
-
         /** How long a node may be silent before it counts as unreachable: 3 s, or more with slower elections. */
         public Duration silenceMax() {
             return silenceFor(electionMax);
@@ -232,6 +176,7 @@ public record RaftOptions(
                 16 << 20,
                 256,
                 Duration.ofMinutes(15),
-                0);
+                0,
+                Waits.usual(Duration.ofMillis(1200)));
     }
 }

@@ -1,9 +1,9 @@
 package io.takhin.daemon.cluster;
 
 import io.takhin.daemon.cluster.admission.PeerRegistry;
+import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.port.PeerLink;
-import io.takhin.raft.group.RaftReplica;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -23,13 +23,13 @@ final class RaftPeerLink implements PeerLink {
     private static final short BACKUP = -2;
     private static final short MIRROR = -3;
 
-    private final RaftReplica group;
+    private final RaftGroupMember<?> group;
     private final Peers peers;
     private final PeerRegistry registry;
     private final Map<Adapter, Function<ByteBuffer, CompletableFuture<ByteBuffer>>> answerers =
             new ConcurrentHashMap<>();
 
-    RaftPeerLink(RaftReplica metadata, Peers peers, PeerRegistry registry) {
+    RaftPeerLink(RaftGroupMember<?> metadata, Peers peers, PeerRegistry registry) {
         this.group = metadata;
         this.peers = peers;
         this.registry = registry;
@@ -53,9 +53,7 @@ final class RaftPeerLink implements PeerLink {
                         .putShort(adapter == Adapter.ADMIN ? ADMIN : adapter == Adapter.BACKUP ? BACKUP : MIRROR)
                         .put(content)
                         .flip();
-        return group.members().stream()
-                .filter(member -> member.id() == id)
-                .findFirst()
+        return group.member(id)
                 .map(member -> peers.call(group.id(), member, request)
                         .thenApply(ByteBuffer::wrap)
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(new IOException(

@@ -95,7 +95,7 @@ class FeatureLevelIT {
                 TIMEOUT,
                 () -> cluster.nodes().values().stream()
                         .allMatch(node -> node.metadata().featureLevel() == FeatureLevel.NEWEST
-                                && node.localRaftGroups().data().stream()
+                                && node.groups.data().stream()
                                         .allMatch(group ->
                                                 group.machine().image().featureLevel() == FeatureLevel.NEWEST)));
     }
@@ -108,7 +108,7 @@ class FeatureLevelIT {
             var faults = cluster.faults().unsupported();
 
             // When: no node of this release would propose it
-            var _ = cluster.node(1).localRaftGroups().metadata().submit(newer);
+            var _ = cluster.node(1).groups.metadata().submit(newer);
 
             // Then
             RaftFixture.await("the node says so", TIMEOUT, () -> faults.size() == 1);

@@ -68,7 +68,7 @@ class GracefulStopIT {
         var cluster = RaftCluster.start(directory, 3, 1);
         cluster.stop(2);
         cluster.stop(3);
-        cluster.node(1).events().leading(new RaftGroupIds(RaftFixture.CLUSTER_ID, 1).metadata());
+        cluster.node(1).events.leading(new RaftGroupIds(RaftFixture.CLUSTER_ID, 1).metadata());
 
         // When
         var stop = stop(cluster.node(1));

@@ -46,8 +46,7 @@ class HalfDoneChangeIT {
             // When
             var change = new MembershipChange("one", "add-voter 4", List.of(after), 0, before, before, false, 0);
             var start = MetadataGroup.toBytes(new MetadataCommand.StartChange(change, ""));
-            Records.done(
-                    cluster.node(1).localRaftGroups().metadata().client().command(start, RaftCluster.AWAIT_TIMEOUT));
+            Records.done(cluster.node(1).groups.metadata().client().command(start, RaftCluster.AWAIT_TIMEOUT));
 
             // Then
             RaftFixture.await(
@@ -68,7 +67,7 @@ class HalfDoneChangeIT {
     }
 
     private static RaftGroupMember<?> metadata(RaftCluster cluster) {
-        return cluster.node(1).localRaftGroups().metadata();
+        return cluster.node(1).groups.metadata();
     }
 
     private static RaftMember leader(RaftCluster cluster) {

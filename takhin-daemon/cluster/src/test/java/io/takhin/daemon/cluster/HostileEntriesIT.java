@@ -68,11 +68,7 @@ class HostileEntriesIT {
             Replicas.assertIdentical(cluster, topic);
 
             // When a salvage has lost the last record of one replica
-            var log = cluster.node(2)
-                    .localRaftGroups()
-                    .replicas()
-                    .online(partition)
-                    .orElseThrow();
+            var log = cluster.node(2).groups.replicas().online(partition).orElseThrow();
             long end = log.endOffset();
             log.revertTo(end - 1);
             log.skipTo(end);
@@ -143,8 +139,7 @@ class HostileEntriesIT {
                 5,
                 new ReplicaAssignment(List.of(List.of(1, 2, 3))));
         var item = new AppendEntry.Item(compacted, AppendOrigin.CLIENT, hugeWhenDecompressed());
-        Function<RaftBackend, RaftGroupMember<?>> metadata =
-                node -> node.localRaftGroups().metadata();
+        Function<RaftBackend, RaftGroupMember<?>> metadata = node -> node.groups.metadata();
         var attacks = new LinkedHashMap<String, Attack>();
         attacks.put(
                 "a config that no log can use",
@@ -161,7 +156,7 @@ class HostileEntriesIT {
         attacks.put(
                 "a record that fills the heap",
                 new Attack(
-                        node -> node.localRaftGroups().data(0).orElseThrow(),
+                        node -> node.groups.data(0).orElseThrow(),
                         new AppendEntry(5, List.of(item)).toBytes(),
                         Reason.RECORD_TOO_LARGE));
         return attacks;
@@ -197,7 +192,7 @@ class HostileEntriesIT {
         int leader = leader(cluster, attack);
         var follower = cluster.node(leader % 3 + 1);
         var group = attack.group.apply(follower);
-        var outcome = follower.peerClient()
+        var outcome = follower.peers
                 .propose(group.id(), group.leaderMember().orElseThrow(), attack.entry)
                 .get();
         var refused = assertInstanceOf(Outcome.Rejected.class, outcome, name);

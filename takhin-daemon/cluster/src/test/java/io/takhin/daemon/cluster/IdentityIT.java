@@ -105,7 +105,7 @@ class IdentityIT {
             RaftFixture.await(
                     "two voters in each Raft group",
                     RaftCluster.AWAIT_TIMEOUT,
-                    () -> node.localRaftGroups()
+                    () -> node.groups
                             .all()
                             .allMatch(group -> group.membership().voters().size() == 2));
             RaftFixture.await(
@@ -124,7 +124,7 @@ class IdentityIT {
     }
 
     private static boolean hasAddress(RaftBackend node, int id, String address) {
-        return node.localRaftGroups()
+        return node.groups
                 .all()
                 .allMatch(group -> group.membership()
                         .member(id)

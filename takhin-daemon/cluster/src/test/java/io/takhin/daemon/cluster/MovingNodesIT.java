@@ -50,7 +50,7 @@ class MovingNodesIT {
                         "all Raft configurations have " + addresses,
                         AWAIT_TIMEOUT,
                         () -> cluster.nodes().values().stream()
-                                .flatMap(node -> node.localRaftGroups().all())
+                                .flatMap(node -> node.groups.all())
                                 .flatMap(group -> group.membership().all())
                                 .allMatch(member -> member.raft().equals(addresses.get(member.id()))));
             }

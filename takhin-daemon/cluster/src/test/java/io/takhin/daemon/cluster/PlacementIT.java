@@ -255,7 +255,7 @@ class PlacementIT {
                     "no leader of " + name,
                     TIMEOUT,
                     () -> cluster.node(other)
-                            .member()
+                            .member
                             .locations()
                             .leader(lost.group())
                             .isEmpty());
@@ -269,9 +269,8 @@ class PlacementIT {
                     "the problem of " + name,
                     TIMEOUT,
                     () -> cluster.nodes().values().stream()
-                            .allMatch(node ->
-                                    node.localRaftGroups().data(lost.group()).isPresent()
-                                            && lostGroups(node).contains(name)));
+                            .allMatch(node -> node.groups.data(lost.group()).isPresent()
+                                    && lostGroups(node).contains(name)));
             var admin = cluster.node(1).admin();
             for (boolean dryRun : List.of(true, false)) {
                 assertAdvises(
@@ -358,7 +357,7 @@ class PlacementIT {
             RaftFixture.await(
                     "the problem of the new group",
                     TIMEOUT,
-                    () -> node.localRaftGroups().data(child).isPresent()
+                    () -> node.groups.data(child).isPresent()
                             && lostGroups(node).contains("data-" + child));
 
             // When
@@ -372,7 +371,7 @@ class PlacementIT {
             RaftFixture.await(
                     "the removal of the old replica",
                     TIMEOUT,
-                    () -> node.localRaftGroups().data(parent.group()).isEmpty());
+                    () -> node.groups.data(parent.group()).isEmpty());
         }
     }
 
@@ -462,7 +461,7 @@ class PlacementIT {
                     .orElseThrow();
             awaitValues(List.of("0=a"), cluster.node(survivor), partition);
             cluster.stop(survivor);
-            var metadata = new MetadataClient(cluster.node(4).localRaftGroups().metadata());
+            var metadata = new MetadataClient(cluster.node(4).groups.metadata());
             metadata.refresh(TIMEOUT);
 
             var next = DataGroupPlacement.added(
@@ -479,12 +478,12 @@ class PlacementIT {
 
                 // Then
                 assertTrue(outcome instanceof Outcome.Rejected<Appended>, outcome::toString);
-                assertTrue(node.member().locations().of(lost.group()).leader().isEmpty());
+                assertTrue(node.member.locations().of(lost.group()).leader().isEmpty());
             }
 
             // When: a node that does not know of the recovery yet sends an entry to a replica
             var submitted = cluster.node(4)
-                    .localRaftGroups()
+                    .groups
                     .data(lost.group())
                     .orElseThrow()
                     .propose(DataGroup.toBytes(
@@ -524,25 +523,21 @@ class PlacementIT {
                     TIMEOUT,
                     () -> cluster.nodes().values().stream()
                             .allMatch(each -> each.equals(node)
-                                    || each.localRaftGroups()
-                                            .replicas()
-                                            .online(id)
-                                            .isEmpty()));
+                                    || each.groups.replicas().online(id).isEmpty()));
 
             // Then
             assertEquals(List.of("0=a", "1=b", "2=c"), valuesFrom(node, id, 0));
 
             // When: it is damaged again, and is to get a second replica
             damageSecondBatch(cluster, survivor, id);
-            var group = node.localRaftGroups()
-                    .data(node.metadata().groupOf(id).orElseThrow())
-                    .orElseThrow();
+            var group =
+                    node.groups.data(node.metadata().groupOf(id).orElseThrow()).orElseThrow();
             reassign(node, id, List.of(survivor, survivor % 4 + 1));
             RaftFixture.await(
                     "the verification",
                     TIMEOUT,
                     () -> group.members().size() > 1
-                            || node.localRaftGroups()
+                            || node.groups
                                     .replicas()
                                     .store()
                                     .replica(id)
@@ -570,8 +565,13 @@ class PlacementIT {
     private static RaftOptions.Tuning withShortLease() {
         var tuning = RaftFixture.tuning();
         var usual = tuning.waits();
-        return tuning.withWaits(new RaftOptions.Waits(
-                Duration.ofSeconds(6), usual.election(), usual.steadyForReplicas(), usual.steadyForLeadership()));
+        return OtherWaits.in(
+                tuning,
+                new RaftOptions.Waits(
+                        Duration.ofSeconds(6),
+                        usual.election(),
+                        usual.steadyForReplicas(),
+                        usual.steadyForLeadership()));
     }
 
     private static void reassign(RaftBackend node, PartitionId id, List<Integer> nodes) throws Exception {
@@ -596,7 +596,7 @@ class PlacementIT {
     }
 
     private static void place(RaftBackend node, DataGroupPlacement placement) {
-        var metadata = new MetadataClient(node.localRaftGroups().metadata());
+        var metadata = new MetadataClient(node.groups.metadata());
         metadata.refresh(TIMEOUT);
         metadata.command(new MetadataCommand.PlaceGroups(List.of(placement)), TIMEOUT);
     }
@@ -713,7 +713,7 @@ class PlacementIT {
 
     /** A node deletes a replica only after its move has ended. */
     private static boolean hostsOnly(RaftBackend node, int dataGroups) {
-        return node.localRaftGroups().data().size() == dataGroups;
+        return node.groups.data().size() == dataGroups;
     }
 
     private static List<Integer> replicas(RaftCluster cluster, PartitionId partition) {

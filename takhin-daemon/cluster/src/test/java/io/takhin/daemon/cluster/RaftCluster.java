@@ -193,7 +193,7 @@ final class RaftCluster implements AutoCloseable {
     /** Suspends leader balancing, which starts ten seconds after the nodes, for a test that depends on who leads. */
     void holdLeaders() throws Exception {
         var hold = MetadataGroup.toBytes(new MetadataCommand.HoldLeaders(Long.MAX_VALUE));
-        Records.done(node(1).localRaftGroups().metadata().client().command(hold, AWAIT_TIMEOUT));
+        Records.done(node(1).groups.metadata().client().command(hold, AWAIT_TIMEOUT));
     }
 
     /** The node that leads a partition, once all running nodes agree on it. */

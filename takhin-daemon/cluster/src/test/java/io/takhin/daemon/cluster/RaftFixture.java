@@ -45,7 +45,8 @@ final class RaftFixture {
                 64 << 20,
                 256,
                 RaftOptions.Tuning.DEFAULT.replaceAfter(),
-                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond(),
+                RaftOptions.Waits.usual(Duration.ofSeconds(2)));
     }
 
     /** Frequent snapshots, and a Raft log that is purged early. */
@@ -61,7 +62,8 @@ final class RaftFixture {
                 4 << 20,
                 10,
                 RaftOptions.Tuning.DEFAULT.replaceAfter(),
-                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond(),
+                RaftOptions.Waits.usual(usual.electionMax()));
     }
 
     /** After how many idle seconds {@link #forgetful} nodes forget a producer. */
@@ -80,7 +82,8 @@ final class RaftFixture {
                 often.segmentBytes(),
                 often.entriesKept(),
                 RaftOptions.Tuning.DEFAULT.replaceAfter(),
-                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond(),
+                RaftOptions.Waits.usual(often.electionMax()));
     }
 
     /** Additionally, expired records are deleted every second, and slow nodes do not count as dead. */
@@ -96,7 +99,8 @@ final class RaftFixture {
                 often.segmentBytes(),
                 often.entriesKept(),
                 RaftOptions.Tuning.DEFAULT.replaceAfter(),
-                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond(),
+                RaftOptions.Waits.usual(Duration.ofSeconds(6)));
     }
 
     /** Waits a moment before the next attempt. */

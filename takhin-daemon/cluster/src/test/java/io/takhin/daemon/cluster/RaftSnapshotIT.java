@@ -44,7 +44,8 @@ class RaftSnapshotIT {
                 often.segmentBytes(),
                 often.entriesKept(),
                 often.replaceAfter(),
-                often.copiedBytesPerSecond());
+                often.copiedBytesPerSecond(),
+                RaftOptions.Waits.usual(often.electionMax()));
         try (var cluster = RaftCluster.start(directory, 3, 1, byTime)) {
             // Given
             var partition = create(cluster, "orders").partition(0);

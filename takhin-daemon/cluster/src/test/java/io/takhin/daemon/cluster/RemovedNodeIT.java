@@ -45,7 +45,7 @@ class RemovedNodeIT {
     void hasNoAccessUntilItIsAddedAgain() throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1)) {
             // Given
-            var identity = cluster.node(3).registry().self();
+            var identity = cluster.node(3).registry.self();
             cluster.stop(3);
 
             // When
@@ -102,7 +102,7 @@ class RemovedNodeIT {
             NodeIdentity.fresh(3, RaftFixture.CLUSTER_ID, 0, List.of(), NodeIdentity.Stage.MEMBER)
                     .joined(
                             RecoveryEpoch.FIRST,
-                            cluster.node(1).localRaftGroups().metadata().membershipIndex())
+                            cluster.node(1).groups.metadata().membershipIndex())
                     .write(empty);
 
             // When: it has the first configuration, and learns theirs
@@ -131,8 +131,7 @@ class RemovedNodeIT {
     /** Why a member refuses a request, empty if it answers. */
     private static String failure(RaftCluster cluster, Peers from, RaftMember member, ReplicaQuery query) {
         try {
-            from.query(cluster.node(1).localRaftGroups().metadata().id(), member, query)
-                    .get();
+            from.query(cluster.node(1).groups.metadata().id(), member, query).get();
             return "";
         } catch (ExecutionException e) {
             return String.valueOf(e.getCause());

@@ -72,7 +72,7 @@ class ReplicationIT {
     @Test
     void commitsOneMetadataEntryForATopicThatOtherNodesKnowSoon() throws Exception {
         try (var cluster = RaftCluster.start(directory, 3, 1)) {
-            var metadata = cluster.node(1).localRaftGroups().metadata();
+            var metadata = cluster.node(1).groups.metadata();
             long added = 0;
             // One success is enough: an election or a node that reports itself adds entries of its own.
             for (int i = 0; i < 10 && added != 1; i++) {
@@ -207,7 +207,8 @@ class ReplicationIT {
                 usual.segmentBytes(),
                 usual.entriesKept(),
                 RaftOptions.Tuning.DEFAULT.replaceAfter(),
-                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond());
+                RaftOptions.Tuning.DEFAULT.copiedBytesPerSecond(),
+                RaftOptions.Waits.usual(Duration.ofSeconds(7)));
     }
 
     private static long count(List<String> values, String wanted) {
@@ -235,7 +236,7 @@ class ReplicationIT {
             // Then
             var log = RaftFiles.log(
                     NodeVolumes.raft(cluster.directory(1)),
-                    node.localRaftGroups().data(0).orElseThrow().id());
+                    node.groups.data(0).orElseThrow().id());
             var entries = new StringBuilder();
             RaftFiles.read(log, 0, entry -> entries.append(new String(entry, StandardCharsets.UTF_8)));
             assertEquals(2, start);

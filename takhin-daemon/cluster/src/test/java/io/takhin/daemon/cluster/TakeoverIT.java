@@ -40,7 +40,7 @@ class TakeoverIT {
         var usual = tuning.waits();
         var waits = new RaftOptions.Waits(
                 usual.lease(), usual.election(), usual.steadyForReplicas(), Duration.ofSeconds(4));
-        cluster = new RaftCluster(directory, 3, 1, tuning.withWaits(waits));
+        cluster = new RaftCluster(directory, 3, 1, OtherWaits.in(tuning, waits));
         cluster.modifyLogs(1, slow::before);
         for (int id = 1; id <= 3; id++) {
             cluster.startNode(id);

@@ -111,7 +111,7 @@ class VerificationIT {
     }
 
     private ReplicaStore store(int node) {
-        return cluster.node(node).localRaftGroups().replicas().store();
+        return cluster.node(node).groups.replicas().store();
     }
 
     private ReplicaLog log() {
@@ -170,7 +170,7 @@ class VerificationIT {
         // Given
         create(Map.of(), 2);
         int leader = cluster.leader(id);
-        var group = cluster.node(leader).localRaftGroups().data(0).orElseThrow();
+        var group = cluster.node(leader).groups.data(0).orElseThrow();
         var earlier = group.machine().image();
         append("k", "v");
 
@@ -284,7 +284,7 @@ class VerificationIT {
         // Given
         create(Map.of(), 3);
         var admin = cluster.node(cluster.leader(id)).admin();
-        var group = cluster.node(follower).localRaftGroups().data(0).orElseThrow();
+        var group = cluster.node(follower).groups.data(0).orElseThrow();
         var reply = new AtomicReference<ClusterVerify.Reply>();
 
         // When: the follower can't read its offsets meanwhile
@@ -352,7 +352,7 @@ class VerificationIT {
         // Given
         create(Map.of(), 3);
         var _ = cluster.node(1).admin().snapshot(new SnapshotCreate.Request("", false), RaftCluster.AWAIT_TIMEOUT);
-        var offline = cluster.node(follower).localRaftGroups().replicas().offline();
+        var offline = cluster.node(follower).groups.replicas().offline();
         cluster.freeBytes(RaftCluster.RESERVE_BYTES + LARGE.length() / 2);
 
         // When

@@ -52,11 +52,7 @@ class WrongClockIT {
             // Given a record with the correct time
             cluster.skew(leader, Duration.ZERO);
             assertTrue(accepts(cluster, leader, partition));
-            var log = cluster.node(leader)
-                    .localRaftGroups()
-                    .replicas()
-                    .online(partition)
-                    .orElseThrow();
+            var log = cluster.node(leader).groups.replicas().online(partition).orElseThrow();
 
             // When
             cluster.skew(leader, MONTH);
@@ -120,7 +116,7 @@ class WrongClockIT {
 
     private static List<Integer> warning(RaftCluster cluster) {
         return cluster.nodes().keySet().stream()
-                .filter(id -> cluster.node(id).member().status().condition().has(Problem.CLOCK_SKEW))
+                .filter(id -> cluster.node(id).member.status().condition().has(Problem.CLOCK_SKEW))
                 .toList();
     }
 }

@@ -45,6 +45,11 @@ public interface NodeTime {
     /** Like {@link System#nanoTime}: only differences have a meaning. */
     long nanoTime();
 
+    /** The time until a deadline of {@link #nanoTime}, at least 1 ns. */
+    default Duration until(long deadlineNanos) {
+        return Duration.ofNanos(Math.max(1, deadlineNanos - nanoTime()));
+    }
+
     /** Starts each task after a delay, on a thread of its own, where it may block. */
     Executor after(Duration delay);
 

@@ -75,7 +75,8 @@ final class SimulatedCluster {
                 usual.segmentBytes(),
                 loop.any(List.of(4L, 1_000_000L)),
                 REPLACE_AFTER,
-                0);
+                0,
+                RaftOptions.Waits.usual(usual.electionMax()));
     }
 
     EventLoop loop() {

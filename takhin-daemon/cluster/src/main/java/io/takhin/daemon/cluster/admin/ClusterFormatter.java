@@ -14,29 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives a new cluster its id, its data groups, its topic defaults and its first feature level. Thread-safe. */
-public final class ClusterFormatter {
+public record ClusterFormatter(
+        RaftOptions options, RaftGroups groups, MetadataClient metadata, FeatureLevels levels, TopicConfigRules rules) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFormatter.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    private final RaftGroups groups;
-    private final MetadataClient metadata;
-    private final FeatureLevels levels;
-    private final RaftOptions options;
-    private final TopicConfigRules rules;
-
-    ClusterFormatter(
-            RaftOptions options,
-            RaftGroups groups,
-            MetadataClient metadata,
-            FeatureLevels levels,
-            TopicConfigRules rules) {
-        this.groups = groups;
-        this.metadata = metadata;
-        this.levels = levels;
-        this.options = options;
-        this.rules = rules;
-    }
 
     /** Assigns the cluster id; changes nothing if the cluster has one. Blocks until it is decided. */
     public void format(BooleanSupplier closed) {

@@ -2,7 +2,6 @@ package io.takhin.daemon.cluster.admin;
 
 import io.takhin.common.admin.cluster.ClusterUpgrade;
 import io.takhin.common.admin.cluster.NodeRelease;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.apply.DataGroup;
@@ -20,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /** Raises the cluster's feature level, on request and automatically right after the cluster was formed. */
-final class FeatureLevels {
+public final class FeatureLevels {
 
     private static final Duration RAISE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -112,11 +111,11 @@ final class FeatureLevels {
         var outdated =
                 nodes.stream().filter(node -> node.featureLevel() < newest).toList();
         if (!outdated.isEmpty()) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.REFUSED,
                             "not every node supports feature level " + newest + ": "
                                     + outdated.stream().map(FeatureLevels::text).collect(Collectors.joining(", ")))
-                    .withHint("install this release on them and start them, then run takhin cluster upgrade again"));
+                    .withHint("install this release on them and start them, then run takhin cluster upgrade again");
         }
         if (newest > before && !request.dryRun()) {
             metadata.command(new MetadataCommand.RaiseFeatureLevel(newest, version), timeout);

@@ -20,7 +20,6 @@ import io.takhin.daemon.cluster.membership.VoteDriver;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.placement.MemberDriver;
 import io.takhin.daemon.cluster.placement.PlacementDriver;
-import io.takhin.daemon.cluster.placement.SoleReplicas;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.status.ApplyLag;
 import io.takhin.daemon.cluster.status.DataGroupLocations;
@@ -146,7 +145,7 @@ public final class MemberTasks implements TopicChanges.Placement {
         this.verification =
                 new Verification(locations, peers, id -> groups.image().nameOf(id));
         this.successors = new Successors(groups, peers, options.tuning().takeoverMax());
-        this.mover = new MemberDriver(groups, monitor, successors, new SoleReplicas(peers));
+        this.mover = new MemberDriver(groups, monitor, successors, peers);
         this.placement = new PlacementDriver(
                 groups,
                 monitor,

@@ -228,7 +228,7 @@ record PartitionSalvage(
         var lost = replica.result.loss().lost();
         if (!lost.isEmpty()) {
             var command = DataGroup.toBytes(new DataCommand.DiscardOffsets(request.partition(), lost));
-            var timeout = left(deadline);
+            var timeout = peers.time().until(deadline);
             var _ = await(locations.client(ids.number(replica.group)).command(command, timeout), deadline)
                     .filter(Outcome.Done.class::isInstance)
                     .orElseThrow(() -> request.failure("its data group has not recorded the loss", Applied.UNKNOWN));
@@ -278,9 +278,7 @@ record PartitionSalvage(
     }
 
     private Optional<LocatedRaftGroup> assigned(PartitionId id) {
-        return metadata.image()
-                .topic(id.topicId())
-                .flatMap(topic -> locate(topic.groups().get(id.partition())));
+        return metadata.image().groupOf(id).flatMap(this::locate);
     }
 
     private Optional<LocatedRaftGroup> locate(int number) {
@@ -309,16 +307,12 @@ record PartitionSalvage(
     /** The answer of a node; empty if the request has failed. */
     private <T> Optional<T> await(CompletableFuture<T> answer, long deadline) throws TimeoutException {
         try {
-            return Optional.of(peers.time().get(answer, left(deadline)));
+            return Optional.of(peers.time().get(answer, peers.time().until(deadline)));
         } catch (ExecutionException e) {
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TimeoutException("interrupted");
         }
-    }
-
-    private Duration left(long deadline) {
-        return Duration.ofNanos(Math.max(1, deadline - peers.time().nanoTime()));
     }
 }

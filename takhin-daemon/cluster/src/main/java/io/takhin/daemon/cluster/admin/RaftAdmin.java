@@ -16,6 +16,7 @@ import io.takhin.common.admin.member.NodeList;
 import io.takhin.common.admin.member.NodeMakeVoter;
 import io.takhin.common.admin.member.NodeRemove;
 import io.takhin.common.admin.member.NodeSetVoters;
+import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.cluster.RaftOptions;
 import io.takhin.daemon.cluster.apply.RecoveryQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
@@ -113,13 +114,13 @@ public final class RaftAdmin implements ClusterAdmin {
 
     /** Serves a peer's request about a replica on this node. Blocks. */
     public byte[] answer(RaftGroupMember<?> group, ReplicaQuery query) throws IOException {
-        if (query instanceof ReplicaQuery.TakeSnapshot take) {
-            return SnapshotRequests.answer(group, take);
-        }
-        if (query instanceof ReplicaQuery.ApplyLog && group instanceof DataGroupMember data) {
-            return answers.applyLog(data);
-        }
-        return Verification.answer(hashes, group, query);
+        return switch (query) {
+            case ReplicaQuery.TakeSnapshot take -> SnapshotRequests.answer(group, take);
+            case ReplicaQuery.ApplyLog _ when group instanceof DataGroupMember data -> answers.applyLog(data);
+            case ReplicaQuery.Extents(var index) -> RecordJson.toBytes(hashes.applied(group, index));
+            case ReplicaQuery.Hash hash -> RecordJson.toBytes(hashes.hash(group, hash));
+            default -> throw new IOException("not a request to compare replicas: " + query);
+        };
     }
 
     /** See {@link RecoveryAnswers#polledBy}. */

@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.admin;
 
 import io.takhin.common.admin.cluster.SnapshotCreate;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
@@ -55,9 +54,8 @@ record SnapshotRequests(RaftGroups groups, DataGroupLocations locations, Peers p
                 .sorted(Comparator.comparingInt(peer -> peer.id()))
                 .toList();
         if (members.isEmpty()) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
-                            .withHint("list the nodes with: takhin node list"));
+            throw TakhinException.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
+                    .withHint("list the nodes with: takhin node list");
         }
         return members;
     }
@@ -107,17 +105,12 @@ record SnapshotRequests(RaftGroups groups, DataGroupLocations locations, Peers p
 
     /** Answers for one Raft group of this node; does not block. */
     static byte[] answer(RaftGroupMember<?> group, ReplicaQuery.TakeSnapshot query) {
-        if (index(group) < query.index()) {
+        if (group.snapshotIndex() < query.index()) {
             group.states().snapshot();
         }
         return RecordJson.toBytes(new SnapshotProgress(
-                group.states().lastApplied(), index(group), group.snapshotter().problem()));
-    }
-
-    private static long index(RaftGroupMember<?> group) {
-        return group.snapshotter()
-                .newest()
-                .map(snapshot -> snapshot.at().index())
-                .orElse(-1L);
+                group.states().lastApplied(),
+                group.snapshotIndex(),
+                group.snapshotter().problem()));
     }
 }

@@ -360,12 +360,7 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
             if (clusterId.isEmpty()) {
                 clusterId = answer.clusterId();
             } else if (!clusterId.equals(answer.clusterId())) {
-                answers.put(
-                        id,
-                        PeerAdmission.refused(
-                                "node " + id + " belongs to cluster " + answer.clusterId() + ", this node to "
-                                        + clusterId,
-                                KnownIncarnations.START_OVER));
+                recordDisagreement(id, "belongs to cluster " + answer.clusterId() + ", this node to " + clusterId);
                 return true;
             }
         }
@@ -374,16 +369,15 @@ public final class FirstVoterAdmission implements PeerMessageHandler {
         } else if (answer.admitted() && answer.dataGroups() > 0 && answer.dataGroups() != dataGroups) {
             // The initial voter with the lowest id has lost its directory meanwhile, and has chosen another number of
             // data groups.
-            answers.put(
-                    id,
-                    PeerAdmission.refused(
-                            "node " + id + " begins with " + answer.dataGroups() + " data groups, this node with "
-                                    + dataGroups,
-                            KnownIncarnations.START_OVER));
+            recordDisagreement(id, "begins with " + answer.dataGroups() + " data groups, this node with " + dataGroups);
             return true;
         }
         answers.put(id, answer);
         return !answer.admitted() || knowsCluster();
+    }
+
+    private void recordDisagreement(int id, String difference) {
+        answers.put(id, PeerAdmission.refused("node " + id + " " + difference, KnownIncarnations.START_OVER));
     }
 
     private boolean knowsCluster() {

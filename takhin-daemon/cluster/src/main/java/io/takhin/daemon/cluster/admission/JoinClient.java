@@ -7,13 +7,13 @@ import io.takhin.common.json.RecordJson;
 import io.takhin.common.net.NodeTls;
 import io.takhin.common.net.PortKind;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
+import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.status.NodeStatus;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import io.takhin.daemon.port.ListenerMismatch;
 import io.takhin.raft.RaftMember;
-import io.takhin.raft.group.RaftReplica;
 import io.takhin.raft.peer.PeerNotReadyException;
 import io.takhin.raft.peer.PeerProtocolException;
 import io.takhin.raft.peer.UnknownRaftGroupException;
@@ -24,7 +24,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntSupplier;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks the node at an address before it is added, and sends it the cluster to join. Blocks the caller. */
 public record JoinClient(
         RaftGroupIds ids,
-        RaftReplica metadata,
+        RaftGroupMember<?> metadata,
         String clusterId,
         Peers peers,
         NodeTls tls,
@@ -165,20 +164,20 @@ public record JoinClient(
         int level = featureLevel.getAsInt();
         if (level < status.featureLevels().oldest()
                 || level > status.featureLevels().newest()) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.REFUSED,
                             "node " + node.id() + " runs version " + status.version()
                                     + ", which supports feature levels "
                                     + status.featureLevels().oldest() + " to "
                                     + status.featureLevels().newest() + ", but the cluster is at " + level)
-                    .withHint("install the cluster's release on it"));
+                    .withHint("install the cluster's release on it");
         }
         // Compare only with current members: the status of a node that was just removed is still known, and its
         // replacement may have the same addresses.
         ListenerMismatch.refuse(
                 status.node(),
                 members.get().stream()
-                        .filter(other -> metadata.members().stream().anyMatch(member -> member.id() == other.nodeId()))
+                        .filter(other -> metadata.member(other.nodeId()).isPresent())
                         .map(NodeStatus::node)
                         .toList());
     }
@@ -235,13 +234,10 @@ public record JoinClient(
 
     private byte[] query(UUID group, NodeAddress node, ReplicaQuery query, long deadline, Duration delay)
             throws ExecutionException, TimeoutException {
-        CompletableFuture<byte[]> answer = peers.queryLater(group, RaftMember.at(node.raft()), query, delay);
+        var answer = peers.queryLater(group, RaftMember.at(node.raft()), query, delay);
         try {
-            return peers.time()
-                    .get(
-                            answer,
-                            Duration.ofNanos(Math.min(
-                                    ANSWER_NANOS, deadline - peers.time().nanoTime())));
+            long leftNanos = deadline - peers.time().nanoTime();
+            return peers.time().get(answer, Duration.ofNanos(Math.min(ANSWER_NANOS, leftNanos)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ExecutionException(e);

@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.admission;
 
 import io.takhin.common.config.HostPort;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.cluster.RaftOptions;
@@ -68,15 +67,12 @@ public final class OwnAddress {
         var gate = new WaitingGate(options);
         port.serve(gate, new Starting());
         try (var peers = new Peers(gate)) {
-            var answer = peers.identify(RaftMember.at(options.raft()), MOVE_TIMEOUT);
-            if (answer.nodeId() == options.nodeId() && answer.clusterId().isEmpty()) {
+            var answer = identify(peers, options.raft(), MOVE_TIMEOUT);
+            if (answer.isPresent()
+                    && answer.get().nodeId() == options.nodeId()
+                    && answer.get().clusterId().isEmpty()) {
                 return options.raft();
             }
-        } catch (IOException e) {
-            LOG.atDebug()
-                    .addKeyValue("address", options.raft())
-                    .setCause(e)
-                    .log("This node's Raft address does not answer");
         }
         LOG.atWarn()
                 .addKeyValue("named", options.raft())
@@ -95,13 +91,13 @@ public final class OwnAddress {
      * @throws TakhinException with CONFLICT if one answers at this node's Raft address
      */
     public void refuseCopy(Peers peers) {
-        identify(peers, COPY_TIMEOUT).filter(this::isThisNode).ifPresent(other -> {
-            throw new TakhinException(AdminError.of(
+        identify(peers, address, COPY_TIMEOUT).filter(this::isThisNode).ifPresent(other -> {
+            throw TakhinException.of(
                             ErrorCode.CONFLICT,
                             identity.describe() + " already runs at " + address + ": " + directory
                                     + " is a copy of its data directory")
                     .withHint("to use this machine as a separate node: takhin node reset --force --data-dir "
-                            + directory + ", and start it with another id"));
+                            + directory + ", and start it with another id");
         });
     }
 
@@ -110,7 +106,7 @@ public final class OwnAddress {
      * has moved there.
      */
     public void update(Peers peers, String listen) {
-        var answer = identify(peers, MOVE_TIMEOUT);
+        var answer = identify(peers, address, MOVE_TIMEOUT);
         boolean reached = answer.filter(who -> who.start().equals(start)).isPresent();
         if (!reached
                 && !listen.equals(address)
@@ -143,7 +139,7 @@ public final class OwnAddress {
                 && other.incarnation().equals(identity.incarnation());
     }
 
-    private Optional<PeerIdentity> identify(Peers peers, Duration timeout) {
+    private static Optional<PeerIdentity> identify(Peers peers, String address, Duration timeout) {
         try {
             return Optional.of(peers.identify(RaftMember.at(address), timeout));
         } catch (IOException e) {

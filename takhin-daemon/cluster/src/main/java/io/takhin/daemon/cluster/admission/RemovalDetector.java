@@ -15,8 +15,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,11 +88,9 @@ public final class RemovalDetector {
                     .map(member -> peers.queryLater(metadata.id(), member, query, Duration.ZERO))
                     .toArray(CompletableFuture<?>[]::new);
             try {
-                peers.time().get(CompletableFuture.allOf(answers), ANNOUNCE_TIMEOUT);
-            } catch (ExecutionException | TimeoutException e) {
+                peers.await(CompletableFuture.allOf(answers), ANNOUNCE_TIMEOUT);
+            } catch (IOException e) {
                 LOG.atDebug().setCause(e).log("A member has not confirmed that it yields");
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
             }
         });
     }

@@ -190,34 +190,11 @@ public final class MetadataGroup implements ClusterMachine {
             case MetadataCommand.AllocateProducerIds allocate -> CommandReply.value(before.nextProducerId(), index);
             case MetadataCommand.RaiseFeatureLevel raise -> CommandReply.value(after.featureLevel(), index);
             case MetadataCommand.FormatCluster format -> CommandReply.value(format.dataGroups(), index);
-            case MetadataCommand.AlterNodeConfigs alter -> CommandReply.value(0, index);
-            case MetadataCommand.StartChange start -> CommandReply.value(0, index);
-            case MetadataCommand.AdvanceChange advance -> CommandReply.value(0, index);
-            case MetadataCommand.RollBackChange back -> CommandReply.value(0, index);
-            case MetadataCommand.AbandonChange abandon -> CommandReply.value(0, index);
-            case MetadataCommand.DrainNode drain -> CommandReply.value(0, index);
-            case MetadataCommand.ChangeSecurity change -> CommandReply.value(0, index);
-            case MetadataCommand.StartHandoverStep start -> CommandReply.value(0, index);
-            case MetadataCommand.EndHandoverStep end -> CommandReply.value(0, index);
-            case MetadataCommand.ReplaceGroup replace -> CommandReply.value(0, index);
-            case MetadataCommand.SetReplicationFactor _,
-                    MetadataCommand.RequestMoves _,
-                    MetadataCommand.StartRequestedMove _,
-                    MetadataCommand.MergeGroups _,
-                    MetadataCommand.RetireGroup _ -> CommandReply.value(0, index);
-            case MetadataCommand.Balance balance -> CommandReply.value(0, index);
-            case MetadataCommand.PlaceGroups place -> CommandReply.value(0, index);
             case MetadataCommand.ChangeMirror(MirrorChange.Promote promote) ->
                 CommandReply.topic(after.topic(promote.topic()).orElse(null), index);
             case MetadataCommand.ChangeMirror(MirrorChange.DeleteCopy delete) ->
                 CommandReply.topic(before.topic(delete.topic()).orElse(null), index);
-            case MetadataCommand.ChangeMirror _ -> CommandReply.value(0, index);
-            case MetadataCommand.AlterConsumerGroupConfigs _,
-                    MetadataCommand.PauseDeletions _,
-                    MetadataCommand.BeginRecoveryEpoch _,
-                    MetadataCommand.AcknowledgeRecovery _,
-                    MetadataCommand.RegisterBackupWriter _ -> CommandReply.value(0, index);
-            case MetadataCommand.HoldLeaders hold -> CommandReply.value(0, index);
+            default -> CommandReply.value(0, index);
         };
     }
 

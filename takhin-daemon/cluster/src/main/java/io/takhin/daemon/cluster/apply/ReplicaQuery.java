@@ -35,30 +35,8 @@ public sealed interface ReplicaQuery {
 
     /** Whether nodes that are not members of the cluster may send this request. */
     static boolean isPublic(ByteBuffer query) {
-        return switch (read(query, RecordJson.Unknown.IGNORE)) {
-            case Status _, Admit _ -> true;
-            case NewestSnapshot _,
-                    SnapshotPart _,
-                    BatchPart _,
-                    Records _,
-                    ValidRecords _,
-                    Salvage _,
-                    Verified _,
-                    StartOffset _,
-                    Join _,
-                    Extents _,
-                    Hash _,
-                    TakeSnapshot _,
-                    OnPartition _,
-                    ApplyLog _,
-                    Recovery _,
-                    ReportLog _,
-                    ReleaseLog _,
-                    Elected _,
-                    Yielded _,
-                    CanTakeOver _,
-                    TopicSizes _ -> false;
-        };
+        var request = read(query, RecordJson.Unknown.IGNORE);
+        return request instanceof Status || request instanceof Admit;
     }
 
     /** Parses a request from JSON. */

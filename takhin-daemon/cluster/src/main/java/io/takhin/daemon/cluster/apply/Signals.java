@@ -5,12 +5,12 @@ import io.takhin.daemon.port.NodeTime;
 import io.takhin.daemon.port.Subscription;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,7 +24,7 @@ public final class Signals {
      */
     public static final Duration REST_AFTER = Duration.ofSeconds(20);
 
-    private final ConcurrentMap<PartitionId, Set<Listener>> listeners = new ConcurrentHashMap<>();
+    private final ConcurrentMap<PartitionId, Map<Object, Runnable>> listeners = new ConcurrentHashMap<>();
     private final List<Consumer<PartitionId>> leadership = new CopyOnWriteArrayList<>();
     private final List<Runnable> cluster = new CopyOnWriteArrayList<>();
 
@@ -42,36 +42,20 @@ public final class Signals {
         this.unsettledNanos = time.nanoTime();
     }
 
-    /** A registration of a listener. Registering the same runnable twice gives two registrations. */
-    private record Listener(Runnable signal, AtomicBoolean open) {
-        @Override
-        public boolean equals(Object other) {
-            return this == other;
-        }
-
-        @Override
-        public int hashCode() {
-            return System.identityHashCode(this);
-        }
-    }
-
     /** Registers a listener for a partition. */
     public Subscription subscribe(PartitionId partition, Runnable signal) {
-        var listener = new Listener(signal, new AtomicBoolean(true));
-        // Atomic, because the set is removed together with its last listener.
+        // Registering the same runnable twice gives two registrations.
+        var registration = new Object();
+        // Atomic, because the map is removed together with its last listener.
         listeners.compute(partition, (_, all) -> {
-            Set<Listener> others = all == null ? ConcurrentHashMap.newKeySet() : all;
-            others.add(listener);
+            Map<Object, Runnable> others = all == null ? new ConcurrentHashMap<>() : all;
+            others.put(registration, signal);
             return others;
         });
-        return () -> {
-            if (listener.open.getAndSet(false)) {
-                listeners.computeIfPresent(partition, (_, all) -> {
-                    all.remove(listener);
-                    return all.isEmpty() ? null : all;
-                });
-            }
-        };
+        return () -> listeners.computeIfPresent(partition, (_, all) -> {
+            all.remove(registration);
+            return all.isEmpty() ? null : all;
+        });
     }
 
     /** Registers a listener for the leadership of all partitions. */
@@ -94,6 +78,12 @@ public final class Signals {
     /** Waits for a result that depends on the cluster, see {@link Subscription#await}. */
     public <T> Optional<T> await(Supplier<Optional<T>> result, long deadlineNanos) {
         return Subscription.await(this::onCluster, result, deadlineNanos, time);
+    }
+
+    /** Waits until a condition that depends on the cluster holds. Returns false if it does not by the deadline. */
+    public boolean awaitUntil(BooleanSupplier condition, long deadlineNanos) {
+        return await(() -> Optional.of(true).filter(_ -> condition.getAsBoolean()), deadlineNanos)
+                .isPresent();
     }
 
     /**
@@ -133,6 +123,6 @@ public final class Signals {
 
     /** Calls the listeners of a partition, on this thread. */
     public void fire(PartitionId partition) {
-        listeners.getOrDefault(partition, Set.of()).forEach(listener -> listener.signal.run());
+        listeners.getOrDefault(partition, Map.of()).values().forEach(Runnable::run);
     }
 }

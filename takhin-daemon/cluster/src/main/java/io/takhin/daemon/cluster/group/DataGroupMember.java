@@ -7,6 +7,7 @@ import io.takhin.daemon.cluster.apply.DataGroup;
 import io.takhin.daemon.cluster.apply.Replicas;
 import io.takhin.daemon.cluster.apply.Signals;
 import io.takhin.daemon.cluster.node.NodeThreads;
+import io.takhin.daemon.cluster.propose.LargeEntries;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.Proposer;
 import io.takhin.daemon.core.Outcome;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -45,6 +47,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     private final ProducerMemory producers;
     private final IntPredicate replaced;
     private final MetadataLease lease;
+    private final LargeEntries largeEntries = new LargeEntries(this::submit);
     private final ProducerStarts starts = new ProducerStarts(time()::nanoTime);
     private volatile long electedNanos = time().nanoTime();
     private volatile long leaderNanos = electedNanos;
@@ -88,8 +91,8 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     }
 
     @Override
-    boolean allowsParts() {
-        return true;
+    CompletableFuture<Outcome<byte[]>> submitInParts(List<ByteBuffer> entry) {
+        return largeEntries.submit(entry);
     }
 
     @Override
@@ -125,10 +128,10 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
      */
     public CompletableFuture<Outcome<Appended>> append(PartitionId partition, Validated batches) {
         if (batches.appendTimeMs() >= 0 && clockMayBeBehind.getAsBoolean()) {
-            return refused(new Rejection(
+            return refused(
                     Reason.NOT_READY,
                     "the append time is unknown, because the clock of node " + nodeId()
-                            + " is behind another node's clock; synchronize the clocks"));
+                            + " is behind another node's clock; synchronize the clocks");
         }
         var refusal = batches.origin() == AppendOrigin.CLIENT
                 ? producers.refusal(machine().image(), partition, batches.batches())
@@ -148,24 +151,20 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
             var log = replicas.online(item.partition())
                     .filter(_ -> machine().image().has(item.partition()));
             return log.isEmpty()
-                    ? refused(new Rejection(Reason.NOT_READY, "partition " + item.partition() + " is not open"))
-                    : switch (log.get().validate(item.batches(), item.origin())) {
-                        case Outcome.Done<Validated>(var batches) ->
-                            appendInOrder(item.partition(), batches).thenApply(outcome -> outcome.map(AppendReply::of));
-                        case Outcome.Rejected<Validated>(var rejection) -> refused(rejection);
-                        case Outcome.Unknown<Validated>(var message) ->
-                            CompletableFuture.completedFuture(new Outcome.Unknown<>(message));
-                    };
+                    ? refused(Reason.NOT_READY, "partition " + item.partition() + " is not open")
+                    : AsyncOutcomes.then(
+                            log.get().validate(item.batches(), item.origin()),
+                            batches -> appendInOrder(item.partition(), batches)
+                                    .thenApply(outcome -> outcome.map(AppendReply::of)));
         } catch (IOException | RuntimeException e) {
-            return refused(new Rejection(Reason.INVALID_REQUEST, "not an append: " + e.getMessage()));
+            return refused(Reason.INVALID_REQUEST, "not an append: " + e.getMessage());
         }
     }
 
     /** Proposes validated batches, unless they may have overtaken earlier batches of their producer. */
     public CompletableFuture<Outcome<Appended>> appendInOrder(PartitionId partition, Validated batches) {
         return mayHaveOvertaken(partition, batches)
-                ? CompletableFuture.completedFuture(
-                        Outcome.reject(Reason.NOT_READY, "earlier batches of this producer may be missing; try again"))
+                ? refused(Reason.NOT_READY, "earlier batches of this producer may be missing; try again")
                 : append(partition, batches);
     }
 
@@ -249,8 +248,6 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
      * applied that index, it can't know whether it lacks records.
      */
     public long settledIndex() {
-        long snapshotted =
-                snapshotter().newest().map(snapshot -> snapshot.at().index()).orElse(-1L);
-        return Math.max(membershipIndex(), Math.max(snapshotted, machine().adoptedIndex()));
+        return Math.max(membershipIndex(), Math.max(snapshotIndex(), machine().adoptedIndex()));
     }
 }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster.group;
 
+import io.takhin.raft.apply.RaftGroupMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -19,12 +20,6 @@ final class FailedTransfers {
     private final LongSupplier nanoTime;
     private final Map<Integer, Long> pausedUntilNanos = new ConcurrentHashMap<>();
 
-    /** One attempt. */
-    @FunctionalInterface
-    interface Transfer {
-        void run() throws IOException;
-    }
-
     FailedTransfers(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
@@ -37,7 +32,7 @@ final class FailedTransfers {
     }
 
     /** Runs a transfer to a node, or throws at once during the pause after one that failed. */
-    void attempt(int node, Duration timeout, Transfer transfer) throws IOException {
+    void attempt(int node, Duration timeout, RaftGroupMachine.Step transfer) throws IOException {
         if (!allows(node)) {
             throw new IOException("the last transfer of leadership to node " + node + " has failed");
         }

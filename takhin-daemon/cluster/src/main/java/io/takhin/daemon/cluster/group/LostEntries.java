@@ -24,8 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,18 +127,12 @@ public final class LostEntries {
 
     private Optional<LogReport> await(CompletableFuture<byte[]> reply, long deadline) {
         try {
-            var json = groups.time()
-                    .get(
-                            reply,
-                            Duration.ofNanos(
-                                    Math.max(1, deadline - groups.time().nanoTime())));
+            var json = peers.await(reply, peers.time().until(deadline));
             return Optional.of(RecordJson.read(json, LogReport.class, RecordJson.Unknown.IGNORE));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (IOException e) {
             LOG.atDebug().setCause(e).log("A voter did not report its Raft log");
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
     /** Applies the voting rule, and returns a message for users if the log has to remain suspect. */

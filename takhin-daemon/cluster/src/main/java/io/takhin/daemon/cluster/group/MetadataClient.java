@@ -16,7 +16,6 @@ import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.port.NodeTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -48,8 +47,8 @@ public final class MetadataClient {
     public void refresh(Duration timeout) {
         var outcome = await(group.client().barrier(timeout), timeout, Applied.NO);
         if (!(outcome instanceof Outcome.Done<Boolean>)) {
-            throw new TakhinException(AdminError.of(ErrorCode.NO_LEADER, "the metadata group has no reachable leader")
-                    .withHint("see the cluster's state with: takhin health"));
+            throw TakhinException.of(ErrorCode.NO_LEADER, "the metadata group has no reachable leader")
+                    .withHint("see the cluster's state with: takhin health");
         }
     }
 
@@ -79,12 +78,8 @@ public final class MetadataClient {
             case Outcome.Done<CommandReply> done -> LOG.atDebug().log("Decided");
             case Outcome.Rejected<CommandReply>(var rejection) -> throw new TakhinException(error(rejection));
             case Outcome.Unknown<CommandReply>(var message) ->
-                throw new TakhinException(new AdminError(
-                        ErrorCode.DEADLINE,
-                        message,
-                        true,
-                        Applied.UNKNOWN,
-                        "check whether the change was made before you retry"));
+                throw TakhinException.timedOut(
+                        message, Applied.UNKNOWN, "check whether the change was made before you retry");
         }
     }
 
@@ -94,14 +89,11 @@ public final class MetadataClient {
      */
     public boolean commandIfCurrent(MetadataCommand command, MemberMarks checked, Signals signals, long deadline) {
         try {
-            command(command, Duration.ofNanos(Math.max(1, deadline - time().nanoTime())));
+            command(command, time().until(deadline));
             return true;
         } catch (TakhinException e) {
             if (e.error().code() != ErrorCode.CONFLICT
-                    || signals.await(
-                                    () -> Optional.of(MemberMarks.of(control())).filter(now -> !now.equals(checked)),
-                                    deadline)
-                            .isEmpty()) {
+                    || !signals.awaitUntil(() -> !MemberMarks.of(control()).equals(checked), deadline)) {
                 throw e;
             }
             return false;
@@ -132,7 +124,7 @@ public final class MetadataClient {
         long deadline = time().nanoTime() + timeout.toNanos();
         var outcome = await(group.client().command(MetadataGroup.toBytes(command), timeout), timeout, Applied.UNKNOWN);
         if (outcome instanceof Outcome.Done<CommandReply>(var reply)) {
-            var left = Duration.ofNanos(Math.max(1, deadline - time().nanoTime()));
+            var left = time().until(deadline);
             await(group.states().appliedIndex().reached(reply.index()), left, Applied.YES);
         }
         return outcome;

@@ -1,9 +1,10 @@
 package io.takhin.daemon.cluster.group;
 
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
+
 import io.takhin.daemon.cluster.apply.ClusterMachine;
 import io.takhin.daemon.cluster.propose.CommandOrder;
 import io.takhin.daemon.cluster.propose.ForwardedEntries;
-import io.takhin.daemon.cluster.propose.LargeEntries;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -30,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One Raft group on this node, with its state and the access to its leader. Thread-safe.
@@ -41,7 +43,6 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
     private final RaftGroupReplica<M> replica;
     private final RaftGroupClient client;
     private final NodeTime time;
-    private final LargeEntries largeEntries = new LargeEntries(this::submit);
     private final ForwardedEntries uploads = new ForwardedEntries();
     private final CommandOrder commandOrder = new CommandOrder();
     private final FailedTransfers transfers;
@@ -84,17 +85,32 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
         return replica.snapshotter();
     }
 
+    /** The index of the newest snapshot; -1 if there is none. */
+    public final long snapshotIndex() {
+        return snapshotter().newest().map(snapshot -> snapshot.at().index()).orElse(-1L);
+    }
+
+    /** The voter or learner with an id. */
+    public final Optional<RaftMember> member(int id) {
+        return members().stream().filter(member -> member.id() == id).findFirst();
+    }
+
+    /** The node id of the leader as text, null if it is unknown. */
+    public final @Nullable String leaderName() {
+        var leader = leader();
+        return leader.isPresent() ? String.valueOf(leader.getAsInt()) : null;
+    }
+
     /**
      * Proposes an entry of any origin after checking it; this node must lead. Rejected only if the entry is certainly
      * not in the log.
      */
     public CompletableFuture<Outcome<byte[]>> propose(ByteBuffer entry) {
-        return machine()
-                .problem(entry)
-                .map(problem -> CompletableFuture.<Outcome<byte[]>>completedFuture(new Outcome.Rejected<>(problem)))
-                .orElseGet(() -> entry.remaining() > RaftSettings.APPEND_BYTES_MAX
-                        ? submitInParts(List.of(entry))
-                        : submit(entry));
+        var problem = machine().problem(entry);
+        if (problem.isPresent()) {
+            return refused(problem.get());
+        }
+        return entry.remaining() > RaftSettings.APPEND_BYTES_MAX ? submitInParts(List.of(entry)) : submit(entry);
     }
 
     /** Like {@link #propose}, for a command with the stamp of {@link CommandOrder}. */
@@ -103,18 +119,10 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
     }
 
     /** Like {@link #submit}, for an entry that is too large for the log. Only data groups accept it. */
-    final CompletableFuture<Outcome<byte[]>> submitInParts(List<ByteBuffer> entry) {
-        return allowsParts()
-                ? largeEntries.submit(entry)
-                : CompletableFuture.completedFuture(Outcome.reject(
-                        Reason.RECORD_TOO_LARGE,
-                        "an entry of Raft group " + name() + " can have at most " + RaftSettings.APPEND_BYTES_MAX
-                                + " bytes"));
-    }
-
-    /** Whether the replicas assemble entries from parts. */
-    boolean allowsParts() {
-        return false;
+    CompletableFuture<Outcome<byte[]>> submitInParts(List<ByteBuffer> entry) {
+        return refused(
+                Reason.RECORD_TOO_LARGE,
+                "an entry of Raft group " + name() + " can have at most " + RaftSettings.APPEND_BYTES_MAX + " bytes");
     }
 
     /** Collects large entries that other nodes forward. */
@@ -126,7 +134,7 @@ public class RaftGroupMember<M extends ClusterMachine> extends ForwardingReplica
     public final CompletableFuture<Outcome<byte[]>> submit(ByteBuffer entry) {
         var fence = fence();
         if (fence.isPresent()) {
-            return CompletableFuture.completedFuture(Outcome.reject(Reason.NOT_LEADER, fence.get()));
+            return refused(Reason.NOT_LEADER, fence.get());
         }
         return submitEntry(entry)
                 .thenApply(submitted ->

@@ -1,5 +1,7 @@
 package io.takhin.daemon.cluster.group;
 
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
+
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -36,8 +38,7 @@ public record RemoteDataGroup(
     private CompletableFuture<Outcome<byte[]>> propose(ByteBuffer entry) {
         return here.get()
                 .map(group -> group.propose(entry))
-                .orElseGet(
-                        () -> CompletableFuture.completedFuture(Outcome.reject(Reason.NOT_LEADER, "no replica here")));
+                .orElseGet(() -> refused(Reason.NOT_LEADER, "no replica here"));
     }
 
     @Override

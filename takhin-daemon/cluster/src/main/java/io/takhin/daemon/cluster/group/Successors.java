@@ -40,12 +40,8 @@ public record Successors(RaftGroups groups, Peers peers, Duration takeoverMax) {
 
     /** Like the other overload, for a Raft group with a replica on this node and candidates given by node id. */
     public CompletableFuture<Optional<Integer>> first(RaftGroupMember<?> group, List<Integer> candidates) {
-        var members = group.members();
-        return first(
-                group.id(),
-                candidates.stream()
-                        .flatMap(id -> members.stream().filter(member -> member.id() == id))
-                        .toList());
+        var members = candidates.stream().flatMap(id -> group.member(id).stream());
+        return first(group.id(), members.toList());
     }
 
     private CompletableFuture<Boolean> canTakeOver(UUID group, RaftMember candidate) {

@@ -3,7 +3,6 @@ package io.takhin.daemon.cluster.leadership;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.member.NodeDrain;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -24,6 +23,7 @@ import io.takhin.daemon.core.placement.ReplicaSet;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,14 +57,10 @@ public record LeaderRequests(
     /** The leaders known to this node. */
     public LeaderShow.Reply show() {
         return new LeaderShow.Reply(
-                name(groups.metadata().leader()),
+                groups.metadata().leaderName(),
                 locations.groups().stream()
                         .map(group -> new LeaderShow.GroupLeader(group.name(), group.leaderName(), group.term()))
                         .toList());
-    }
-
-    private static @Nullable String name(OptionalInt id) {
-        return id.isPresent() ? String.valueOf(id.getAsInt()) : null;
     }
 
     /**
@@ -132,21 +127,17 @@ public record LeaderRequests(
             throw TakhinException.of(ErrorCode.REFUSED, "node " + id + " is unreachable")
                     .withHint("start it, or choose a node that takhin node list shows as alive");
         }
-        if (id != groups.metadata().nodeId() && !awaitCanLead(id)) {
-            throw new TakhinException(
-                    AdminError.of(ErrorCode.REFUSED, "node " + id + " does not serve clients yet, or its disk is full")
-                            .withHint("see the reason with: takhin health"));
+        if (id != groups.metadata().nodeId()
+                && awaitStatus(() -> Optional.of(id).filter(monitor::canLead)).isEmpty()) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED, "node " + id + " does not serve clients yet, or its disk is full")
+                    .withHint("see the reason with: takhin health");
         }
         if (metadata.control().drained().contains(id)) {
-            throw new TakhinException(AdminError.of(ErrorCode.REFUSED, "node " + id + " is drained")
-                    .withHint("let it lead again with: takhin node undrain " + id));
+            throw TakhinException.of(ErrorCode.REFUSED, "node " + id + " is drained")
+                    .withHint("let it lead again with: takhin node undrain " + id);
         }
         return id;
-    }
-
-    private boolean awaitCanLead(int id) {
-        return awaitStatus(() -> monitor.canLead(id) ? Optional.of(id) : Optional.empty())
-                .isPresent();
     }
 
     /**
@@ -189,12 +180,10 @@ public record LeaderRequests(
         if (leads.isPresent()) {
             return leads.get();
         }
-        throw new TakhinException(new AdminError(
-                ErrorCode.DEADLINE,
+        throw TakhinException.timedOut(
                 "node " + to + " does not lead " + group.name() + " yet: " + problem.get(),
-                true,
                 others ? Applied.YES : Applied.UNKNOWN,
-                "list the leaders with: takhin leader show"));
+                "list the leaders with: takhin leader show");
     }
 
     /**
@@ -217,7 +206,7 @@ public record LeaderRequests(
                 return Optional.empty();
             }
             try {
-                groups.transferLeadership(group.id(), leader.get(), to, shorter(left(deadline)));
+                groups.transferLeadership(group.id(), leader.get(), to, Collections.min(List.of(TRY, left(deadline))));
             } catch (IOException e) {
                 // Refused during a membership change or while the target lags too far; both are temporary.
                 problem.set(String.valueOf(e.getMessage()));
@@ -231,10 +220,6 @@ public record LeaderRequests(
         return locations.groups().stream()
                 .filter(other -> other.id().equals(group.id()))
                 .findFirst();
-    }
-
-    private static Duration shorter(Duration left) {
-        return left.compareTo(TRY) < 0 ? left : TRY;
     }
 
     private Duration left(long deadline) {
@@ -338,20 +323,16 @@ public record LeaderRequests(
         var outlook = emptying.outlook(List.of());
         long kept = withoutSuccessor(id, outlook.groups().stream()).count()
                 - withoutSuccessor(id, outlook.withPartitions()).count();
-        if (groups.signals()
-                .await(() -> locations.ledBy(id) <= kept ? Optional.of(id) : Optional.empty(), deadline)
-                .isEmpty()) {
+        if (!groups.signals().awaitUntil(() -> locations.ledBy(id) <= kept, deadline)) {
             var obstacle = withoutSuccessor(id, emptying.outlook(List.of()).withPartitions())
                     .findFirst();
-            throw new TakhinException(new AdminError(
-                    ErrorCode.DEADLINE,
+            throw TakhinException.timedOut(
                     "node " + id + " is drained and still leads " + locations.ledBy(id) + " groups"
                             + obstacle.map(found -> ": " + found.problem()).orElse(""),
-                    true,
                     Applied.YES,
                     obstacle.map(Obstacle::nextStep)
                             .orElse("they move when another of their nodes serves clients and has caught up:"
-                                    + " see takhin health")));
+                                    + " see takhin health"));
         }
     }
 }

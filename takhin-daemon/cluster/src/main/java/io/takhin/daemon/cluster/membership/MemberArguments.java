@@ -36,9 +36,9 @@ public final class MemberArguments {
 
     public static NodeAddress member(Membership members, int id) {
         return members.member(id)
-                .orElseThrow(() -> new TakhinException(
-                        AdminError.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
-                                .withHint("list the nodes with: takhin node list")));
+                .orElseThrow(
+                        () -> TakhinException.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
+                                .withHint("list the nodes with: takhin node list"));
     }
 
     /** A member by its id, or any node as {@code ID@HOST:PORT}. */
@@ -49,8 +49,8 @@ public final class MemberArguments {
         }
         int id = id(word);
         return members.member(id)
-                .orElseThrow(() -> new TakhinException(
-                        AdminError.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
-                                .withHint("add its address: " + id + "@HOST:PORT")));
+                .orElseThrow(
+                        () -> TakhinException.of(ErrorCode.NOT_FOUND, "node " + id + " is not a member of this cluster")
+                                .withHint("add its address: " + id + "@HOST:PORT"));
     }
 }

@@ -46,7 +46,7 @@ public record MemberViews(
                 monitor::alive,
                 emptying.outlook(List.of()).tolerance());
         return new NodeList.Reply(
-                leader(),
+                groups.metadata().leaderName(),
                 electorate.quorum(),
                 electorate.tolerance(),
                 Stream.concat(members.all(), joining.stream())
@@ -54,11 +54,6 @@ public record MemberViews(
                         .map(member -> member(member, role(members, member.id()), statuses))
                         .toList(),
                 change == null ? null : underway(change, joining, statuses));
-    }
-
-    private @Nullable String leader() {
-        var leader = groups.metadata().leader();
-        return leader.isPresent() ? String.valueOf(leader.getAsInt()) : null;
     }
 
     private NodeList.Role role(Membership members, int id) {

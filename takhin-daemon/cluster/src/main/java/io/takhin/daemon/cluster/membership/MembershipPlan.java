@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.membership;
 
 import io.takhin.common.admin.member.MembershipReply.Electorate;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.metadata.Membership;
@@ -38,13 +37,13 @@ record MembershipPlan(
         var known = before.member(node.id());
         var what = (learner ? "add-learner " : "add-voter ") + node.id();
         if (known.isPresent() && !known.get().equals(node)) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.CONFLICT,
                             "node " + node.id() + " is a member at "
                                     + known.get().raft() + ", not at " + node.raft())
                     .withHint("to move a member, start it at its new address: takhin serve --raft HOST:PORT;"
                             + " if it is lost, first run takhin remove-server " + node.id()
-                            + "; if it still runs, start the other machine with an unused id"));
+                            + "; if it still runs, start the other machine with an unused id");
         }
         if (learner && before.votes(node.id())) {
             throw TakhinException.of(ErrorCode.CONFLICT, "node " + node.id() + " is a voter")
@@ -124,14 +123,8 @@ record MembershipPlan(
                 lines.add("remove node " + voter.id());
             }
         }
-        var what = "set-voters "
-                + String.join(
-                        ",",
-                        wanted.stream()
-                                .map(NodeAddress::id)
-                                .sorted()
-                                .map(String::valueOf)
-                                .toList());
+        var ids = wanted.stream().map(NodeAddress::id).sorted().map(String::valueOf);
+        var what = "set-voters " + String.join(",", ids.toList());
         return new MembershipPlan(what, before, before, steps, lines, joining);
     }
 
@@ -218,7 +211,7 @@ record MembershipPlan(
                         .withHint("add another one first: takhin add-voter ID HOST:PORT");
             }
             if (now.voters().size() < then.voters().size() && now.live() < now.quorum()) {
-                throw new TakhinException(AdminError.of(
+                throw TakhinException.of(
                                 ErrorCode.REFUSED,
                                 what + " would leave fewer live voters than a quorum: voters "
                                         + then.voters().size() + " → "
@@ -230,7 +223,7 @@ record MembershipPlan(
                                         ? "remove one node at a time, so that standbys can take over the"
                                                 + " votes: takhin remove-server ID"
                                         : "restart the other voters first; if their disks are lost, run takhin"
-                                                + " recover"));
+                                                + " recover");
             }
         }
     }
@@ -245,11 +238,11 @@ record MembershipPlan(
         var left = after().voters();
         if (left.size() < before.voters().size()
                 && left.stream().noneMatch(voter -> complete.test(voter.id()) || joining.contains(voter))) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.REFUSED,
                             what + " could delete the last copy of acknowledged records: of the remaining voters "
                                     + String.join(", ", names(left)) + ", none has good replicas of all partitions")
-                    .withHint("wait until takhin health reports no offline replicas on one of them"));
+                    .withHint("wait until takhin health reports no offline replicas on one of them");
         }
     }
 

@@ -10,7 +10,6 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.core.metadata.Membership;
 import io.takhin.daemon.core.metadata.NodeAddress;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -89,8 +88,7 @@ public record MembershipRequests(PlanExecutor executor) {
     /** The members after the last completed change. A change that is in progress may still be rolled back. */
     private Membership settledMembers(RequestProgress progress) {
         executor.metadata().refresh(progress.left());
-        var running = executor.metadata().control().change();
-        return running == null ? executor.group().membership() : running.before();
+        return executor.members(executor.metadata().control());
     }
 
     private MembershipReply addAndAwaitReplicas(
@@ -173,9 +171,7 @@ public record MembershipRequests(PlanExecutor executor) {
     }
 
     private void awaitAlive(NodeAddress member, long deadline) {
-        if (executor.signals()
-                .await(() -> Optional.of(member.id()).filter(executor.monitor()::alive), deadline)
-                .isEmpty()) {
+        if (!executor.signals().awaitUntil(() -> executor.monitor().alive(member.id()), deadline)) {
             throw TakhinException.of(
                             ErrorCode.CONFLICT,
                             "node " + member.id() + " is a member already, but the process at " + member.raft()

@@ -22,7 +22,6 @@ import io.takhin.daemon.core.placement.Obstacle;
 import io.takhin.daemon.core.placement.ReplicaOutlook;
 import io.takhin.daemon.core.placement.ReplicaSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -114,10 +113,8 @@ public record NodeEmptying(
      */
     void refuseFormerReplicas(int id, long deadline) {
         long now = groups.time().nanoTime();
-        var _ = groups.signals()
-                .await(
-                        () -> Optional.of(formerReplicas(id)).filter(List::isEmpty),
-                        now + Math.min(REPORT_NANOS, (deadline - now) / 2));
+        long until = now + Math.min(REPORT_NANOS, (deadline - now) / 2);
+        var _ = groups.signals().awaitUntil(() -> formerReplicas(id).isEmpty(), until);
         var names = formerReplicas(id);
         if (!names.isEmpty()) {
             throw TakhinException.of(
@@ -135,23 +132,19 @@ public record NodeEmptying(
      * failed node.
      */
     void awaitMissingReplicas(int id, long deadline) {
-        if (groups.signals()
-                .await(() -> Optional.of(id).filter(_ -> waitingFor(id).isEmpty()), deadline)
-                .isPresent()) {
+        if (groups.signals().awaitUntil(() -> waitingFor(id).isEmpty(), deadline)) {
             return;
         }
         var names = waitingFor(id);
         var obstacle = outlook(List.of()).obstaclesToBalance().stream().findFirst();
-        throw new TakhinException(new AdminError(
-                ErrorCode.DEADLINE,
+        throw TakhinException.timedOut(
                 "node " + id + " is a voter now, but does not have its replica of " + String.join(", ", names)
                         + " yet"
                         + obstacle.map(found -> ": " + found.problem()).orElse(""),
-                true,
                 Applied.YES,
                 obstacle.map(Obstacle::nextStep)
                         .orElse("the copy continues: see takhin node list and takhin health, or run the same"
-                                + " command again to wait for it")));
+                                + " command again to wait for it"));
     }
 
     /** The names of the data groups that lack a new node, or in which its vote does not count yet. */
@@ -217,12 +210,11 @@ public record NodeEmptying(
 
     /** Waits until a node that is being emptied has no replicas of data groups. Fails if that is cancelled. */
     public void await(int id, long deadline) {
-        var ended = groups.signals()
-                .await(
-                        () -> Optional.of(id)
-                                .filter(_ -> isEmpty(id)
-                                        || isRemoved(id)
-                                        || !metadata.control().isEmptied(id)),
+        boolean ended = groups.signals()
+                .awaitUntil(
+                        () -> isEmpty(id)
+                                || isRemoved(id)
+                                || !metadata.control().isEmptied(id),
                         deadline);
         if (!metadata.control().isEmptied(id) && !isRemoved(id)) {
             throw new TakhinException(new AdminError(
@@ -232,7 +224,7 @@ public record NodeEmptying(
                     Applied.YES,
                     "see the nodes with: takhin node list"));
         }
-        if (ended.isPresent()) {
+        if (ended) {
             return;
         }
         var obstacles = outlook(List.of()).obstaclesToEmptying(id);
@@ -240,16 +232,14 @@ public record NodeEmptying(
         var left = "node " + id
                 + (count == 0 ? " may still have replicas" : " still has replicas of " + count + " data groups");
         var cancel = "; " + undo(id);
-        throw new TakhinException(new AdminError(
-                ErrorCode.DEADLINE,
+        throw TakhinException.timedOut(
                 obstacles.isEmpty()
                         ? left + ", which are being moved to other nodes"
                         : left + others(obstacles) + ": " + obstacles.getFirst().problem(),
-                true,
                 Applied.YES,
                 obstacles.isEmpty()
                         ? "run the same command again later, or allow more time with --timeout" + cancel
-                        : obstacles.getFirst().nextStep() + "; then run the same command again" + cancel));
+                        : obstacles.getFirst().nextStep() + "; then run the same command again" + cancel);
     }
 
     /** Whether the node has been or is being removed. Another request may have seen sooner that it is empty. */

@@ -2,7 +2,6 @@ package io.takhin.daemon.cluster.membership;
 
 import io.takhin.common.admin.cluster.Problem;
 import io.takhin.common.admin.member.MembershipReply;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -97,7 +96,7 @@ public record PlanExecutor(
                 .orElseGet(metadata::control);
     }
 
-    private Membership members(ClusterControl control) {
+    Membership members(ClusterControl control) {
         var running = control.change();
         return running == null ? group.membership() : running.before();
     }
@@ -243,12 +242,10 @@ public record PlanExecutor(
         if (failed.isPresent()) {
             return failed.get();
         }
-        throw new TakhinException(new AdminError(
-                ErrorCode.DEADLINE,
+        throw TakhinException.timedOut(
                 plan.what() + " is not complete yet" + missing(plan),
-                true,
                 Applied.UNKNOWN,
-                "the leader continues it: see its progress with: takhin node list"));
+                "the leader continues it: see its progress with: takhin node list");
     }
 
     /** Whether a change has failed; empty while it is in progress. */
@@ -276,12 +273,10 @@ public record PlanExecutor(
                 : plan.agree(members, plan.fallback())
                         ? "the node stays as a learner"
                         : "takhin node list shows how far it got";
-        return new TakhinException(new AdminError(
-                ErrorCode.DEADLINE,
+        return TakhinException.timedOut(
                 plan.what() + " was not complete in time" + missing(plan) + "; " + effect,
-                true,
                 unchanged ? Applied.NO : Applied.YES,
-                "see the node's log, or allow more time with --timeout"));
+                "see the node's log, or allow more time with --timeout");
     }
 
     private void complete(MembershipPlan plan, RequestProgress progress) {
@@ -293,17 +288,15 @@ public record PlanExecutor(
 
     /** Waits until a new voter serves clients: it joins before its listeners are ready. */
     private void awaitServing(int id, long deadline) {
-        if (signals.await(
-                        () -> monitor.status(id)
-                                .filter(status -> status.condition().serving()),
-                        deadline)
-                .isEmpty()) {
-            throw new TakhinException(new AdminError(
-                    ErrorCode.DEADLINE,
+        if (!signals.awaitUntil(
+                () -> monitor.status(id)
+                        .filter(status -> status.condition().serving())
+                        .isPresent(),
+                deadline)) {
+            throw TakhinException.timedOut(
                     "node " + id + " is a member now, but does not serve clients yet",
-                    true,
                     Applied.YES,
-                    "look at its log, or run takhin health with its address in --bootstrap"));
+                    "look at its log, or run takhin health with its address in --bootstrap");
         }
     }
 

@@ -39,7 +39,7 @@ final class RequestProgress {
 
     /** The time until the deadline, at least 1 ns. */
     Duration left() {
-        return Duration.ofNanos(Math.max(1, deadline - time.nanoTime()));
+        return time.until(deadline);
     }
 
     /** Notes that the replicas of a node are moving away for this request. */

@@ -1,6 +1,5 @@
 package io.takhin.daemon.cluster.node;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -130,36 +129,12 @@ public record NodeIdentity(
 
     /** A copy at another stage. */
     public NodeIdentity at(Stage next) {
-        return new NodeIdentity(
-                nodeId,
-                clusterId,
-                dataGroups,
-                initialVoters,
-                incarnation,
-                next,
-                epoch,
-                pending,
-                established,
-                lost,
-                joinedIndex,
-                VERSION);
+        return with(clusterId, dataGroups, next, lost);
     }
 
     /** A copy as a member of a cluster whose id and number of data groups the initial voters have agreed on. */
     public NodeIdentity in(String cluster, int groups) {
-        return new NodeIdentity(
-                nodeId,
-                cluster,
-                groups,
-                initialVoters,
-                incarnation,
-                Stage.MEMBER,
-                epoch,
-                pending,
-                established,
-                lost,
-                joinedIndex,
-                VERSION);
+        return with(cluster, groups, Stage.MEMBER, lost);
     }
 
     /** A copy for a node that was added to a cluster, with the cluster's epoch and the current metadata log index. */
@@ -178,24 +153,28 @@ public record NodeIdentity(
 
     /** Returns a copy that lists these members as excluded by a recovery. */
     public NodeIdentity without(List<RaftMember> members) {
-        return new NodeIdentity(
-                nodeId,
-                clusterId,
-                dataGroups,
-                initialVoters,
-                incarnation,
-                stage,
-                epoch,
-                pending,
-                established,
-                members,
-                joinedIndex,
-                VERSION);
+        return with(clusterId, dataGroups, stage, members);
     }
 
     /** Returns a copy that records that the metadata group has had a leader in the current recovery epoch. */
     public NodeIdentity withLeader() {
         return with(epoch, pending, epoch, joinedIndex);
+    }
+
+    private NodeIdentity with(String cluster, int groups, Stage next, List<RaftMember> excluded) {
+        return new NodeIdentity(
+                nodeId,
+                cluster,
+                groups,
+                initialVoters,
+                incarnation,
+                next,
+                epoch,
+                pending,
+                established,
+                excluded,
+                joinedIndex,
+                VERSION);
     }
 
     private NodeIdentity with(
@@ -243,10 +222,10 @@ public record NodeIdentity(
 
     private NodeIdentity supported(Path file) {
         if (version > VERSION) {
-            throw new TakhinException(AdminError.of(
+            throw TakhinException.of(
                             ErrorCode.CONFLICT,
                             file + " has format " + version + ", but this release supports only " + VERSION)
-                    .withHint("start the node with the release that it last ran with"));
+                    .withHint("start the node with the release that it last ran with");
         }
         return this;
     }

@@ -1,6 +1,5 @@
 package io.takhin.daemon.cluster.node;
 
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -87,11 +86,11 @@ public record RaftGroupDirectories(RaftOptions options, RaftGroupIds ids) implem
 
     private TakhinException missing(UUID id) {
         var directory = directory().resolve(id.toString());
-        return new TakhinException(AdminError.of(
+        return TakhinException.of(
                         ErrorCode.REFUSED,
                         "the Raft log of group " + ids.name(id) + " is missing in " + directory
                                 + ": entries that this node acknowledged may be lost, so it must not vote")
-                .withHint("put " + directory + " back; if it is lost: " + NodeFiles.nextStep(options.directory())));
+                .withHint("put " + directory + " back; if it is lost: " + NodeFiles.nextStep(options.directory()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster.node;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -84,14 +85,9 @@ record ThreadPools(
     @Override
     public void close(long seconds) {
         timer.shutdownNow();
-        reads.shutdown();
-        tailReads.shutdown();
-        work.shutdown();
-        copies.shutdown();
-        await(reads, seconds);
-        await(tailReads, seconds);
-        await(work, seconds);
-        await(copies, seconds);
+        var pools = List.of(reads, tailReads, work, copies);
+        pools.forEach(ExecutorService::shutdown);
+        pools.forEach(pool -> await(pool, seconds));
     }
 
     private static void await(ExecutorService threads, long seconds) {

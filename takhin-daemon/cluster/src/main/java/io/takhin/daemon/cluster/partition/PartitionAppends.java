@@ -8,7 +8,6 @@ import io.takhin.daemon.cluster.RaftPorts;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroupClient;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.replica.AppendEntry;
 import io.takhin.daemon.core.replica.AppendReply;
@@ -57,7 +56,7 @@ public final class PartitionAppends {
                                         : append(id, open, request))
                         : forward(
                                 new AppendEntry.Item(id, request.origin(), request.batches()),
-                                elsewhere.client(assigned.number())));
+                                elsewhere.locations().client(assigned.number())));
     }
 
     /**
@@ -75,10 +74,10 @@ public final class PartitionAppends {
             PartitionId id, PartitionLookup.Open open, AppendRequest request) {
         var group = open.group();
         if (request.leaderOnly() && !group.leads() && !group.takesOver()) {
-            return refused(new Rejection(
+            return refused(
                     Reason.NOT_LEADER,
                     "this node does not lead partition "
-                            + partitions.groups().image().nameOf(id)));
+                            + partitions.groups().image().nameOf(id));
         }
         if (!request.leaderOnly() && !group.leads()) {
             // Only the leader validates, because validation stamps the append time, and a batch that is already stamped

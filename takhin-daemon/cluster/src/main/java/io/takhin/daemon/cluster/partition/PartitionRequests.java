@@ -18,7 +18,6 @@ import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.ProducerState;
 import io.takhin.daemon.port.ChangeOptions;
-import io.takhin.daemon.port.FaultHandler;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.OfflineCause;
 import io.takhin.daemon.port.log.OffsetAt;
@@ -27,7 +26,6 @@ import io.takhin.daemon.port.log.PartitionStatus;
 import io.takhin.daemon.port.log.ReadRequest;
 import io.takhin.daemon.port.log.ReadResult;
 import io.takhin.daemon.port.log.ReplicaLog;
-import io.takhin.daemon.port.log.TopicConfigRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -41,29 +39,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Requests to a single partition: read, offset lookup, trim. Thread-safe. */
-public final class PartitionRequests {
+public record PartitionRequests(
+        PartitionLookup partitions, RemotePartitions elsewhere, NodeThreads threads, RaftPorts ports) {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRequests.class);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
-
-    private final PartitionLookup partitions;
-    private final RemotePartitions elsewhere;
-    private final NodeThreads threads;
-    private final TopicConfigRules rules;
-    private final FaultHandler faults;
-
-    /** Serves the partitions that {@code partitions} finds. */
-    public PartitionRequests(
-            PartitionLookup partitions, RemotePartitions elsewhere, NodeThreads threads, RaftPorts ports) {
-        this.partitions = partitions;
-        this.elsewhere = elsewhere;
-        this.threads = threads;
-        this.rules = ports.rules();
-        this.faults = ports.faults();
-    }
 
     /** Serves a request here, or through the leader if this node has no replica of the partition. */
     private <T> CompletableFuture<Outcome<T>> at(
@@ -249,7 +232,7 @@ public final class PartitionRequests {
                         beforeOffset, how.dryRun(), how.timeout().toMillis()),
                 PartitionQueryHandler::startOffset,
                 open -> {
-                    var refusal = rules.trimRefusal(open.topic());
+                    var refusal = ports.rules().trimRefusal(open.topic());
                     if (refusal.isPresent()) {
                         return refused(refusal.get());
                     }
@@ -336,7 +319,7 @@ public final class PartitionRequests {
             }
             case IO_ERROR -> {
                 if (!partitions.damaged(id, failure)) {
-                    faults.storageFailed(what, failure);
+                    ports.faults().storageFailed(what, failure);
                 }
             }
             case DISK_FULL, OTHER ->

@@ -1,11 +1,12 @@
 package io.takhin.daemon.cluster.partition;
 
+import static io.takhin.daemon.cluster.group.AsyncOutcomes.refused;
+
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.LargeBatch;
 import io.takhin.daemon.cluster.apply.PartitionQuery;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
-import io.takhin.daemon.cluster.group.RaftGroupClient;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.ProposalReply;
@@ -33,11 +34,6 @@ public record RemotePartitions(
         Supplier<MetadataImage> metadata, DataGroupLocations locations, RaftGroupIds ids, Peers peers) {
 
     private static final long SIZES_MS = 1000;
-
-    /** Sends commands and appends to the leader of a data group. */
-    RaftGroupClient client(int group) {
-        return locations.client(group);
-    }
 
     /** The size of each topic's partitions in some data groups, by its name; groups that do not answer are left out. */
     public CompletableFuture<Map<String, Long>> sizes(List<Integer> groups) {
@@ -75,9 +71,9 @@ public record RemotePartitions(
                         () -> locations.of(group).leader(),
                         unanswered(id, leader, "it has lost its leadership"),
                         peers.time()))
-                .orElseGet(() -> CompletableFuture.completedFuture(Outcome.reject(
+                .orElseGet(() -> refused(
                         Reason.NOT_READY,
-                        "no leader of partition " + metadata.get().nameOf(id) + " is known; try again")));
+                        "no leader of partition " + metadata.get().nameOf(id) + " is known; try again"));
     }
 
     private <T> Outcome<T> unanswered(PartitionId id, RaftMember leader, @Nullable String reason) {
@@ -133,7 +129,6 @@ public record RemotePartitions(
     }
 
     private static <T> CompletableFuture<Outcome<T>> notRead(IOException failure) {
-        return CompletableFuture.completedFuture(
-                Outcome.reject(Reason.NOT_READY, failure.getMessage() + "; try again"));
+        return refused(Reason.NOT_READY, failure.getMessage() + "; try again");
     }
 }

@@ -13,7 +13,6 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.replica.CommandReply;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
-import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.peer.PeerNotReadyException;
 import io.takhin.raft.peer.UnknownRaftGroupException;
@@ -23,7 +22,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -100,7 +98,7 @@ record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGro
     public DataGroupImage survivorState(int group, int node) throws IOException {
         var survivor = member(node);
         get(peers.query(ids.data(group), survivor, new ReplicaQuery.ApplyLog()));
-        if (get(query(group, survivor, -1, Duration.ZERO)).applied() < 0) {
+        if (get(query(ids.data(group), survivor, -1, Duration.ZERO)).applied() < 0) {
             return DataGroupImage.empty(group);
         }
         get(snapshot(group, survivor, -1));
@@ -119,7 +117,7 @@ record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGro
                             ? taken
                             : peers.time()
                                     .completeOnTimeout(taken.exceptionally(_ -> null), null, TIMEOUT.dividedBy(2)));
-            return get(query(group, member, -1, Duration.ZERO)).index() < 0
+            return get(query(ids.data(group), member, -1, Duration.ZERO)).index() < 0
                     ? Optional.empty()
                     : Optional.of(newestSnapshot(group, member));
         } catch (IOException e) {
@@ -132,9 +130,8 @@ record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGro
     }
 
     private RaftMember member(int node) throws IOException {
-        return groups.metadata().members().stream()
-                .filter(member -> member.id() == node)
-                .findFirst()
+        return groups.metadata()
+                .member(node)
                 .orElseThrow(() -> new IOException("node " + node + " is not a member any more"));
     }
 
@@ -150,7 +147,7 @@ record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGro
     private CompletableFuture<Void> snapshot(int group, RaftMember member, long index) {
         long deadline = peers.time().nanoTime() + TIMEOUT.toNanos();
         // Requesting an index beyond the newest snapshot starts a new snapshot.
-        return query(group, member, index < 0 ? Long.MAX_VALUE : index, Duration.ZERO)
+        return query(ids.data(group), member, index < 0 ? Long.MAX_VALUE : index, Duration.ZERO)
                 .thenCompose(first -> reached(group, member, first, index < 0 ? first.applied() : index, deadline));
     }
 
@@ -162,11 +159,8 @@ record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGro
         return peers.time().nanoTime() - deadline > 0
                 ? CompletableFuture.failedFuture(
                         new IOException("node " + member.id() + " has not written its snapshot: " + now.problem()))
-                : query(group, member, index, POLL).thenCompose(next -> reached(group, member, next, index, deadline));
-    }
-
-    private CompletableFuture<SnapshotProgress> query(int group, RaftMember member, long index, Duration delay) {
-        return query(ids.data(group), member, index, delay);
+                : query(ids.data(group), member, index, POLL)
+                        .thenCompose(next -> reached(group, member, next, index, deadline));
     }
 
     private CompletableFuture<SnapshotProgress> query(UUID group, RaftMember member, long index, Duration delay) {
@@ -175,20 +169,6 @@ record HandoverRequests(DataGroupLocations locations, RaftGroups groups, RaftGro
     }
 
     private <T> T get(CompletableFuture<T> answer) throws IOException {
-        return get(peers.time(), answer);
-    }
-
-    /** Waits for an answer of another node. */
-    static <T> T get(NodeTime time, CompletableFuture<T> answer) throws IOException {
-        try {
-            return time.get(answer, TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        } catch (TimeoutException e) {
-            throw new IOException("no answer within " + TIMEOUT.toSeconds() + "s", e);
-        } catch (ExecutionException e) {
-            throw new IOException("no answer: " + e.getMessage(), e);
-        }
+        return peers.await(answer, TIMEOUT);
     }
 }

@@ -1,10 +1,13 @@
 package io.takhin.daemon.cluster.placement;
 
+import io.takhin.common.json.RecordJson;
+import io.takhin.daemon.cluster.apply.ReplicaQuery;
 import io.takhin.daemon.cluster.group.DataGroupMember;
 import io.takhin.daemon.cluster.group.RaftGroups;
 import io.takhin.daemon.cluster.group.Successors;
 import io.takhin.daemon.cluster.leadership.LeaderBalancer;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
+import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.status.MemberMonitor;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
 import io.takhin.daemon.core.metadata.Membership;
@@ -30,15 +33,15 @@ public final class MemberDriver {
     private final RaftGroups groups;
     private final MemberMonitor monitor;
     private final Successors successors;
-    private final SoleReplicas soleReplicas;
+    private final Peers peers;
     private final Retries<DataGroupPlacement> retries;
 
     /** Drives the groups of a node. */
-    public MemberDriver(RaftGroups groups, MemberMonitor monitor, Successors successors, SoleReplicas soleReplicas) {
+    public MemberDriver(RaftGroups groups, MemberMonitor monitor, Successors successors, Peers peers) {
         this.groups = groups;
         this.monitor = monitor;
         this.successors = successors;
-        this.soleReplicas = soleReplicas;
+        this.peers = peers;
         this.retries = new Retries<>(
                 goal -> "move " + RaftGroupIds.dataName(goal.group()) + " to nodes " + goal.nodes(),
                 groups.time()::nanoTime);
@@ -64,9 +67,9 @@ public final class MemberDriver {
         try {
             if (placement.nodes().size() == 1
                     && goal.voters().size() < current.voters().size()) {
-                soleReplicas.requireVerified(group, placement.nodes().getFirst(), placement.version());
+                requireVerified(group, placement.nodes().getFirst(), placement.version());
             } else if (current.voters().size() == 1 && goal.voters().size() > 1) {
-                soleReplicas.requireVerified(group, group.nodeId(), placement.version());
+                requireVerified(group, group.nodeId(), placement.version());
             }
             if (!groups.image().control().placed().contains(placement)) {
                 // The move was cancelled while this thread was blocked, and its new node may have been removed since.
@@ -84,6 +87,27 @@ public final class MemberDriver {
             }
         } catch (IOException e) {
             retries.failed(placement, e, Level.INFO);
+        }
+    }
+
+    /**
+     * Requires that a member has verified its records for a change, and otherwise makes it start the verification.
+     * Blocks for one request.
+     *
+     * <p>This prevents a data group from shrinking to one replica before all records of that replica have been
+     * verified. Once the other replicas have left, nothing could repair damage, and new replicas could not copy the
+     * damaged records.
+     *
+     * @param occasion identifies the change, also across elections; not negative
+     * @throws IOException until the verification is complete, and for as long as the replica is damaged
+     */
+    private void requireVerified(DataGroupMember group, int nodeId, long occasion) throws IOException {
+        // A node that has yet to join copies only verified records.
+        for (var member : group.member(nodeId).stream().toList()) {
+            var query = new ReplicaQuery.Verified(occasion);
+            if (peers.source(group.id(), member).query(RecordJson.toBytes(query))[0] == 0) {
+                throw new IOException("node " + nodeId + " has not verified all its records yet");
+            }
         }
     }
 

@@ -97,6 +97,20 @@ public final class Peers implements AutoCloseable {
         return query -> await(peer, send(PeerMessage.Kind.QUERY, group, peer, ByteBuffer.wrap(query)));
     }
 
+    /** Waits for an answer. The exception's message is the reason for its absence; an interrupt stays set. */
+    public <T> T await(CompletableFuture<T> answer, Duration timeout) throws IOException {
+        try {
+            return time.get(answer, timeout);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        } catch (TimeoutException e) {
+            throw new IOException("no answer in time", e);
+        } catch (ExecutionException e) {
+            throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        }
+    }
+
     private byte[] await(RaftMember peer, CompletableFuture<byte[]> answer) throws IOException {
         try {
             return time.get(answer, Duration.ofSeconds(WAIT_S));

@@ -208,8 +208,14 @@ public final class Proposer implements AutoCloseable {
 
     /** Continues with queued appends, which are refused if another node leads now. */
     public void leaderChanged() {
+        update(() -> {});
+    }
+
+    /** Changes the state under the lock, and wakes the proposing thread if an entry is due then. */
+    private void update(Runnable change) {
         lock.lock();
         try {
+            change.run();
             signalDue();
         } finally {
             lock.unlock();
@@ -257,27 +263,15 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void release(PartitionId partition) {
-        lock.lock();
-        try {
-            Objects.requireNonNullElse(held.remove(partition), List.<Pending>of())
-                    .forEach(this::enqueue);
-            signalDue();
-        } finally {
-            lock.unlock();
-        }
+        update(() -> Objects.requireNonNullElse(held.remove(partition), List.<Pending>of())
+                .forEach(this::enqueue));
     }
 
     private void propose(List<Pending> batch) {
         try {
             submit(batch);
         } finally {
-            lock.lock();
-            try {
-                proposing = false;
-                signalDue();
-            } finally {
-                lock.unlock();
-            }
+            update(() -> proposing = false);
         }
     }
 
@@ -305,16 +299,12 @@ public final class Proposer implements AutoCloseable {
     }
 
     private void entryAnswered(int bytes, long tookNanos) {
-        lock.lock();
-        try {
+        update(() -> {
             inFlight--;
             if (inFlight == 0) {
                 gathering.answered(bytes, tookNanos, queuedBytes, nanoTime.getAsLong());
             }
-            signalDue();
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     private static void answer(List<Pending> batch, Outcome<List<Outcome<Appended>>> outcome) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,10 +76,8 @@ public record RunningNodes(List<PeerIdentity> nodes) {
     /** The nodes, for users. */
     @Override
     public String toString() {
-        return String.join(
-                ", ",
-                nodes.stream()
-                        .map(node -> "node " + node.nodeId() + " at " + node.address())
-                        .toList());
+        return nodes.stream()
+                .map(node -> "node " + node.nodeId() + " at " + node.address())
+                .collect(Collectors.joining(", "));
     }
 }

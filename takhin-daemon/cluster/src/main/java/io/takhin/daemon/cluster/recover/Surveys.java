@@ -15,13 +15,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
@@ -130,19 +127,6 @@ public final class Surveys {
 
     private <T extends Record> T await(CompletableFuture<byte[]> answer, Class<T> type, long deadline)
             throws IOException {
-        try {
-            var json = peers.time()
-                    .get(
-                            answer,
-                            Duration.ofNanos(Math.max(1, deadline - peers.time().nanoTime())));
-            return RecordJson.read(json, type, RecordJson.Unknown.IGNORE);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        } catch (TimeoutException e) {
-            throw new IOException("no answer in time", e);
-        } catch (ExecutionException e) {
-            throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
-        }
+        return RecordJson.read(peers.await(answer, peers.time().until(deadline)), type, RecordJson.Unknown.IGNORE);
     }
 }

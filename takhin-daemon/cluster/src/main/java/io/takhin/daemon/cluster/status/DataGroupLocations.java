@@ -188,9 +188,7 @@ public final class DataGroupLocations {
                 .flatMap(RaftReplica::leaderMember)
                 .or(() -> reports.of(number)
                         .filter(this::isCurrent)
-                        .flatMap(report -> groups.metadata().members().stream()
-                                .filter(member -> member.id() == report.leader())
-                                .findFirst()));
+                        .flatMap(report -> groups.metadata().member(report.leader())));
     }
 
     private boolean isCurrent(Report report) {

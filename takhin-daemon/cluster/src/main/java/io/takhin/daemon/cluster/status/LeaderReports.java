@@ -80,10 +80,7 @@ public final class LeaderReports {
         }
         if (!changed.isEmpty()) {
             groups.signals()
-                    .fireAll(id -> image.topic(id.topicId())
-                            .filter(topic -> id.partition() < topic.partitionCount()
-                                    && changed.contains(topic.groups().get(id.partition())))
-                            .isPresent());
+                    .fireAll(id -> image.groupOf(id).filter(changed::contains).isPresent());
         }
     }
 

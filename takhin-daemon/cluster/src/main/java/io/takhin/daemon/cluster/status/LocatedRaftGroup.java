@@ -3,7 +3,6 @@ package io.takhin.daemon.cluster.status;
 import io.takhin.raft.RaftMember;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +20,6 @@ public record LocatedRaftGroup(UUID id, String name, Optional<RaftMember> leader
         members = List.copyOf(members);
     }
 
-    /** The node id of its leader, empty if unknown. */
-    public OptionalInt leaderId() {
-        return leader.map(member -> OptionalInt.of(member.id())).orElse(OptionalInt.empty());
-    }
-
     /** The node id of its leader as text, null if unknown. */
     public @Nullable String leaderName() {
         return leader.map(member -> String.valueOf(member.id())).orElse(null);
@@ -33,7 +27,7 @@ public record LocatedRaftGroup(UUID id, String name, Optional<RaftMember> leader
 
     /** Whether a node leads it. */
     public boolean isLedBy(int node) {
-        return leaderId().equals(OptionalInt.of(node));
+        return leader.filter(member -> member.id() == node).isPresent();
     }
 
     /** Whether a node is a member. */

@@ -58,8 +58,8 @@ public final class TopicChanges {
     private final Clock clock;
     private final PendingPartitions pending;
     private final DataGroupChooser chooser;
-    private final FreeSpaceGuard space;
 
+    private final FreeSpaceGuard space;
     private final IdSource ids;
 
     /** This node's view of where new partitions can go. */
@@ -150,9 +150,7 @@ public final class TopicChanges {
 
     private static <T> CompletableFuture<Outcome<T>> unless(
             Optional<Rejection> refusal, Supplier<CompletableFuture<Outcome<T>>> request) {
-        return refusal.map(
-                        rejection -> CompletableFuture.<Outcome<T>>completedFuture(new Outcome.Rejected<>(rejection)))
-                .orElseGet(request);
+        return refusal.isPresent() ? refused(refusal.get()) : request.get();
     }
 
     /**
@@ -201,8 +199,9 @@ public final class TopicChanges {
                             }
                             int placed = PlacementMachine.replicasFor(replicas, voters());
                             int more = placed - TopicDistribution.replicas(image(), topic);
-                            Supplier<CompletableFuture<Outcome<TopicState>>> change =
-                                    () -> metadata.setReplicationFactor(topic, replicas, placed, how);
+                            var command = new MetadataCommand.SetReplicationFactor(topic.id(), replicas, placed);
+                            Supplier<CompletableFuture<Outcome<TopicState>>> change = () -> metadata.ofCluster(
+                                    command, after -> after.topic(topic.id()).orElse(topic), how);
                             return more > 0 ? grow(topic.partitionCount(), more, change) : change.get();
                         })));
     }
@@ -266,19 +265,18 @@ public final class TopicChanges {
                                     .map(_ -> topic)));
         }
         return metadata.within(
-                how.timeout(), groups.metadata().client().barrier(how.timeout()).thenCompose(whenDone(_ -> {
-                    var image = image();
-                    return then(
-                            image.existing(name, id).map(topic -> new MetadataCommand.DeleteTopic(topic.id())),
-                            command -> metadata.command(
-                                            command,
-                                            how,
-                                            (reply, refusal) -> CompletableFuture.completedFuture(
-                                                    refusal.reason() == Reason.UNKNOWN_TOPIC
-                                                            ? deleted(image.topic(name), reply)
-                                                            : reply.outcome()))
-                                    .thenCompose(whenDone(this::dropped)));
-                })));
+                how.timeout(),
+                metadata.refresh(how.timeout())
+                        .thenCompose(whenDone(image -> then(
+                                image.existing(name, id).map(topic -> new MetadataCommand.DeleteTopic(topic.id())),
+                                command -> metadata.command(
+                                                command,
+                                                how,
+                                                (reply, refusal) -> CompletableFuture.completedFuture(
+                                                        refusal.reason() == Reason.UNKNOWN_TOPIC
+                                                                ? deleted(image.topic(name), reply)
+                                                                : reply.outcome()))
+                                        .thenCompose(whenDone(this::dropped))))));
     }
 
     /**
@@ -314,10 +312,8 @@ public final class TopicChanges {
             RaftGroupClient.RefusedAgain refusedAgain) {
         return metadata.within(
                 how.timeout(),
-                groups.metadata()
-                        .client()
-                        .barrier(how.timeout())
-                        .thenApply(ready -> ready.flatMap(_ -> check.apply(image())))
+                metadata.refresh(how.timeout())
+                        .thenApply(now -> now.flatMap(check))
                         .thenCompose(whenDone(command -> how.dryRun()
                                 ? CompletableFuture.completedFuture(metadata.dryRun(command)
                                         .map(after -> result.apply(after).orElseThrow()))

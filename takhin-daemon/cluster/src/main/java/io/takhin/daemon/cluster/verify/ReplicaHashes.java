@@ -12,7 +12,6 @@ import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.LogDigest;
 import io.takhin.daemon.port.log.ReplicaLog;
 import java.io.IOException;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -148,10 +147,8 @@ public final class ReplicaHashes {
             var newest = groups.metadata().machine().newest();
             var bytes = RecordJson.toBytes(new Events(
                     newest.image().asEvents().stream().map(String::valueOf).toList()));
-            var digest = Checksums.sha256();
-            digest.update(bytes);
-            return new Hashes(
-                    newest.index(), List.of(Hashed.of(new LogDigest(text(digest), bytes.length, 0, false, 0))));
+            var hash = HexFormat.of().formatHex(Checksums.sha256().digest(bytes), 0, HASH_BYTES);
+            return new Hashes(newest.index(), List.of(Hashed.of(new LogDigest(hash, bytes.length, 0, false, 0))));
         }
         return tasks.poll(List.of(group.id(), query), abandoned -> hashRecords(data, query, abandoned));
     }
@@ -206,9 +203,5 @@ public final class ReplicaHashes {
             throw new IOException("its log has the offsets " + log.startOffset() + " to " + log.highWatermark()
                     + " instead of " + state.startOffset() + " to " + state.endOffset());
         }
-    }
-
-    private static String text(MessageDigest digest) {
-        return HexFormat.of().formatHex(digest.digest(), 0, HASH_BYTES);
     }
 }

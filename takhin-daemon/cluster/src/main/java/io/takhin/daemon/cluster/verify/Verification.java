@@ -3,13 +3,11 @@ package io.takhin.daemon.cluster.verify;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.Problem;
 import io.takhin.common.admin.member.ClusterVerify;
-import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.cluster.apply.ReplicaQuery;
-import io.takhin.daemon.cluster.group.RaftGroupMember;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.status.DataGroupLocations;
@@ -143,12 +141,9 @@ public final class Verification {
 
     private void pause() {
         try {
-            peers.time().get(CompletableFuture.runAsync(() -> {}, peers.time().after(RETRY_DELAY)), SETTLE_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw late(e);
-        } catch (ExecutionException | TimeoutException e) {
-            throw late(e);
+            peers.await(CompletableFuture.runAsync(() -> {}, peers.time().after(RETRY_DELAY)), SETTLE_TIMEOUT);
+        } catch (IOException e) {
+            throw TakhinException.of(ErrorCode.DEADLINE, "the leader did not answer in time", e);
         }
     }
 
@@ -209,7 +204,7 @@ public final class Verification {
             return answers(
                     new ReplicaQuery.Extents(index),
                     Applied.class,
-                    deadline - left(deadline).toNanos() / 2);
+                    deadline - peers.time().until(deadline).toNanos() / 2);
         }
 
         @Override
@@ -222,28 +217,26 @@ public final class Verification {
             return Verification.this.isLate(deadline);
         }
 
-        private <T extends Record> Map<Integer, T> answers(ReplicaQuery query, Class<T> type, long until) {
+        private <T extends Record> Map<Integer, T> answers(ReplicaQuery query, Class<T> type, long answerDeadline) {
             var pending = new TreeMap<Integer, CompletableFuture<byte[]>>();
             for (var peer : group.members()) {
                 if (!silent.containsKey(peer.id())) {
-                    pending.put(peer.id(), repeated(peers.time(), () -> peers.query(group.id(), peer, query), until));
+                    pending.put(
+                            peer.id(),
+                            repeated(peers.time(), () -> peers.query(group.id(), peer, query), answerDeadline));
                 }
             }
             var answers = new TreeMap<Integer, T>();
             pending.forEach((node, answer) -> {
                 try {
-                    answers.put(
-                            node,
-                            RecordJson.read(peers.time().get(answer, left(until)), type, RecordJson.Unknown.IGNORE));
+                    var json = peers.time().get(answer, peers.time().until(answerDeadline));
+                    answers.put(node, RecordJson.read(json, type, RecordJson.Unknown.IGNORE));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     silent.put(node, "interrupted");
                 } catch (ExecutionException e) {
-                    silent.put(
-                            node,
-                            "it did not answer: "
-                                    + Objects.requireNonNullElse(e.getCause(), e)
-                                            .getMessage());
+                    var cause = Objects.requireNonNullElse(e.getCause(), e);
+                    silent.put(node, "it did not answer: " + cause.getMessage());
                 } catch (TimeoutException e) {
                     silent.put(node, "it did not answer in time");
                 }
@@ -263,22 +256,15 @@ public final class Verification {
 
     private Applied applied(LocatedRaftGroup group, RaftMember leader, long deadline) {
         try {
-            var answer =
-                    peers.time().get(peers.query(group.id(), leader, new ReplicaQuery.Extents(-1)), left(deadline));
-            return RecordJson.read(answer, Applied.class, RecordJson.Unknown.IGNORE);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw late(e);
-        } catch (ExecutionException | TimeoutException e) {
+            var answer = peers.query(group.id(), leader, new ReplicaQuery.Extents(-1));
+            return RecordJson.read(
+                    peers.await(answer, peers.time().until(deadline)), Applied.class, RecordJson.Unknown.IGNORE);
+        } catch (IOException e) {
             throw TakhinException.of(
                     ErrorCode.DEADLINE,
                     "node " + leader.id() + ", which leads " + group.name() + ", did not answer in time",
                     e);
         }
-    }
-
-    private static TakhinException late(Exception e) {
-        return new TakhinException(AdminError.of(ErrorCode.DEADLINE, "the leader did not answer in time"), e);
     }
 
     /** Repeats a request until the deadline for as long as the replica says that it is still reading. */
@@ -290,20 +276,5 @@ public final class Verification {
                                 ? repeated(time, request, deadline)
                                 : CompletableFuture.failedFuture(failure),
                         time.after(Duration.ZERO));
-    }
-
-    private Duration left(long deadline) {
-        return Duration.ofNanos(Math.max(1, deadline - peers.time().nanoTime()));
-    }
-
-    /** Serves the requests of the node that runs a comparison. */
-    public static byte[] answer(ReplicaHashes hashes, RaftGroupMember<?> group, ReplicaQuery query) throws IOException {
-        if (query instanceof ReplicaQuery.Extents(var index)) {
-            return RecordJson.toBytes(hashes.applied(group, index));
-        }
-        if (query instanceof ReplicaQuery.Hash hash) {
-            return RecordJson.toBytes(hashes.hash(group, hash));
-        }
-        throw new IOException("not a request to compare replicas: " + query);
     }
 }
