@@ -98,13 +98,6 @@ final class NextRelease {
                 case MetadataCommand.SkipProducerIds(var count) -> allocate(image, count);
                 """.replace("NEXT", NEXT));
         change(
-                "io/takhin/daemon/cluster/apply/MetadataGroup.java",
-                "case MetadataCommand.HoldLeaders hold -> CommandReply.value(0, index);",
-                """
-                case MetadataCommand.HoldLeaders hold -> CommandReply.value(0, index);
-                case MetadataCommand.SkipProducerIds skip -> CommandReply.value(0, index);
-                """);
-        change(
                 "io/takhin/daemon/cluster/topic/MetadataChanges.java",
                 "command(allocation, ChangeOptions.DEFAULT, RaftGroupClient.UNKNOWN)",
                 """

@@ -28,7 +28,7 @@ class DirectoryFormatTest {
 
     private static final FileTime LONG_AGO = FileTime.fromMillis(0);
     private static final String NO_VERSION = "has data but no version in format.json: if an earlier build of takhin"
-            + " wrote it, use that build or another directory; only if this build did, write {\"version\":11} to that"
+            + " wrote it, use that build or another directory; only if this build did, write {\"version\":12} to that"
             + " file";
 
     @TempDir
@@ -73,7 +73,7 @@ class DirectoryFormatTest {
 
         // Then
         assertRefusedAndUntouched(
-                "was written by a newer build of takhin (format 99, expected 11): use that build, or another"
+                "was written by a newer build of takhin (format 99, expected 12): use that build, or another"
                         + " directory");
     }
 
@@ -99,7 +99,7 @@ class DirectoryFormatTest {
 
         // Then
         assertRefusedAndUntouched(
-                "was written by an earlier build of takhin (format 2, expected 11): use that build, or another"
+                "was written by an earlier build of takhin (format 2, expected 12): use that build, or another"
                         + " directory");
     }
 
