@@ -12,6 +12,7 @@ import io.takhin.daemon.admin.AdminServer;
 import io.takhin.daemon.admin.ProbeServer;
 import io.takhin.daemon.app.certificate.PresentedCertificates;
 import io.takhin.daemon.app.directory.DataDirectory;
+import io.takhin.daemon.app.directory.LogsStamp;
 import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.StateFiles;
 import io.takhin.daemon.app.health.DefaultsMismatch;
@@ -63,6 +64,7 @@ final class Daemon implements AutoCloseable {
     private final Configuration configuration;
     private final String version;
     private final DataDirectory directory;
+    private final LogsStamp stamp;
     private final boolean withConsensus;
     private final NodeFaults faults;
     private final MemoryBudget memory;
@@ -89,6 +91,7 @@ final class Daemon implements AutoCloseable {
         this.configuration = configuration;
         this.version = version;
         this.directory = directory;
+        this.stamp = new LogsStamp(directory.path());
         this.memory = MemoryBudget.ofProcess(KafkaSecurity.hasTls(configuration.kafka()));
         this.withConsensus = RaftNodeConfig.isWanted(configuration, directory.path());
         this.faults = new NodeFaults(
@@ -208,8 +211,10 @@ final class Daemon implements AutoCloseable {
             UnfinishedRestore.requireNone(directory.path());
             StateFiles.require(directory.path());
             new LogsVolume(directory.path()).require();
+            new LogsStamp(directory.path()).require();
             StateFiles.repair(directory.path());
             var daemon = new Daemon(configuration, version, log, directory);
+            daemon.stamp.start();
             started = true;
             return daemon;
         } catch (IOException e) {
@@ -423,6 +428,7 @@ final class Daemon implements AutoCloseable {
         } catch (IOException e) {
             LOG.atWarn().setCause(e).log("a listener failed to close");
         } finally {
+            stamp.close();
             release(directory);
         }
         LOG.atInfo().log("closed");

@@ -11,7 +11,9 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.cluster.Recoveries;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,6 +118,47 @@ class ForeignLogsIT {
                             .toFile()
                             .list((_, name) -> name.startsWith("stray-orders-0."))
                             .length);
+        }
+    }
+
+    @Test
+    void aNodeDoesNotStartIfItsLogsAreNewerThanTheRestOfItsDirectory() throws Exception {
+        try (var nodes = new EmbeddedCluster(directory, 1)) {
+            // Given: the logs have a disk of their own, and the other disk is restored
+            cluster = nodes;
+            var data = Files.createDirectories(cluster.data(1));
+            Files.createSymbolicLink(data.resolve("logs"), Files.createDirectory(directory.resolve("volume")));
+            cluster.form();
+            cluster.createTopic("orders", 1, 1, Map.of());
+            produce("early");
+            cluster.stop(1);
+            var nightly = directory.resolve("nightly");
+            try (var files = Files.walk(data)) {
+                for (var file :
+                        files.filter(path -> !path.endsWith("admin.sock")).toList()) {
+                    Files.copy(
+                            file,
+                            nightly.resolve(data.relativize(file)),
+                            LinkOption.NOFOLLOW_LINKS,
+                            StandardCopyOption.COPY_ATTRIBUTES);
+                }
+            }
+            cluster.start(1);
+            produce("late");
+            cluster.stop(1);
+            var newest = Files.move(data, directory.resolve("newest"));
+            Files.move(nightly, data);
+
+            // When
+            cluster.start(1);
+
+            // Then
+            assertTrue(
+                    cluster.refusal(1).orElseThrow().message().contains("but the rest of the data directory is from"));
+            Files.move(data, nightly);
+            Files.move(newest, data);
+            cluster.start(1);
+            assertEquals(List.of("early", "late"), consume(2));
         }
     }
 

@@ -440,6 +440,11 @@ public final class DiskLogStore implements ReplicaStore {
         return directories.acknowledgeOrphans();
     }
 
+    /** Moves the {@link #orphans} to the trash, where a node with other metadata goes on reporting them. */
+    public void moveOrphansToTrash() throws IOException {
+        directories.moveOrphansToTrash();
+    }
+
     /** Closes a log, and returns its files if it was open. */
     private Optional<LogFiles> forget(PartitionId id) {
         var wasOpen = Optional.ofNullable(logs.remove(id)).flatMap(LogSlot::remove);

@@ -99,9 +99,17 @@ record FateExecutor(LogOpener opener, Trash trash) {
         return new Settled(fate, log);
     }
 
-    /** Begins a log that should have no records. Any files that it has go to the trash. */
-    Log create(LogFiles files, Supplier<LogConfig> config, LogOwner owner) throws IOException {
-        var _ = files.remove(trash.need(files.manifest().id()), 0);
+    /**
+     * Begins a log that should have no records. Any files that it has go to the trash.
+     *
+     * @param isOnlyCopy whether this is a standalone node, whose files no earlier replica explains
+     */
+    Log create(LogFiles files, Supplier<LogConfig> config, LogOwner owner, boolean isOnlyCopy) throws IOException {
+        var _ = files.remove(
+                isOnlyCopy && !files.list().isEmpty()
+                        ? RecoveryNeed.ORPHANED
+                        : trash.need(files.manifest().id()),
+                0);
         return opener.create(files, config, owner);
     }
 
@@ -145,7 +153,7 @@ record FateExecutor(LogOpener opener, Trash trash) {
     LogFate decide(LogFiles files, LogClaims.None none) throws IOException {
         var owner = LogOwner.NONE;
         try {
-            if (none.listing() == LogClaims.Listing.UNKNOWN) {
+            if (none.listing() == LogClaims.Listing.UNKNOWN || none.listing() == LogClaims.Listing.MOVED) {
                 owner = files.manifest().read().orElse(Manifest.EMPTY).owner();
             }
         } catch (DamagedLogException e) {

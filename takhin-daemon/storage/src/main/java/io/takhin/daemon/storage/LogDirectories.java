@@ -30,6 +30,8 @@ final class LogDirectories {
     private static final Pattern TOPIC = Pattern.compile("[\\w-]{22}");
     private static final Pattern LOG = Pattern.compile(".+-(\\d{1,9})");
 
+    private static final int NAMED_MAX = 10;
+
     private final StoreParts store;
 
     /** The directories with records of no topic. They stay until an operator acknowledges them. */
@@ -79,38 +81,62 @@ final class LogDirectories {
                 : Optional.empty();
     }
 
-    /** Ends the report of a log that a data group has claimed again. */
-    void claimed(TopicState topic, PartitionId id) {
+    /**
+     * Ends the report of a log that a data group has claimed again. A log without a manifest can't show that its
+     * records are not those of the claim, so it moves to the trash first.
+     */
+    void claimed(TopicState topic, PartitionId id) throws IOException {
         if (!orphans.isEmpty()) {
-            orphans.remove(store.files(topic, id).directory());
+            var files = store.files(topic, id);
+            if (orphans.contains(files.directory())
+                    && Files.notExists(files.manifest().path())) {
+                moveToTrash(files.directory());
+            }
+            orphans.remove(files.directory());
         }
     }
 
     Optional<String> describeOrphans() {
         orphans.removeIf(Files::notExists);
-        var all = List.copyOf(orphans);
-        return all.stream()
-                .findFirst()
-                .map(first -> (all.size() == 1
-                                ? first + " has"
-                                : first + " and " + (all.size() - 1) + " more directories have")
-                        + " records that belong to no topic");
+        var all = Stream.concat(orphans.stream(), orphansInTrash().stream())
+                .map(Path::toString)
+                .toList();
+        var named = String.join(", ", all.subList(0, Math.min(all.size(), NAMED_MAX)))
+                + (all.size() > NAMED_MAX ? " and " + (all.size() - NAMED_MAX) + " more directories" : "");
+        return all.isEmpty()
+                ? Optional.empty()
+                : Optional.of(named + (all.size() == 1 ? " has" : " have") + " records that belong to no topic");
+    }
+
+    private List<Path> orphansInTrash() {
+        return store.trash().orphans().filter(Files::exists).sorted().toList();
+    }
+
+    void moveOrphansToTrash() throws IOException {
+        for (var directory : List.copyOf(orphans)) {
+            moveToTrash(directory);
+            orphans.remove(directory);
+        }
+    }
+
+    private void moveToTrash(Path orphan) throws IOException {
+        var id = partitionOf(orphan);
+        if (id.isPresent()) {
+            store.fates()
+                    .delete(
+                            store.files(id.get(), orphan),
+                            new LogFate(LogFate.Finding.LEFTOVER, LogOwner.NONE, RecoveryNeed.ORPHANED),
+                            0);
+        } else if (Files.exists(orphan)) {
+            store.trash().keepOrphan(orphan);
+        }
     }
 
     int acknowledgeOrphans() throws IOException {
-        var all = orphans.stream().filter(Files::exists).toList();
-        for (var directory : all) {
-            var id = partitionOf(directory);
-            if (id.isPresent()) {
-                store.fates()
-                        .delete(
-                                store.files(id.get(), directory),
-                                new LogFate(LogFate.Finding.LEFTOVER, LogOwner.NONE, RecoveryNeed.KEPT),
-                                0);
-            } else {
-                store.trash().keep(directory, "they belong to no topic");
-            }
-            orphans.remove(directory);
+        moveOrphansToTrash();
+        var all = orphansInTrash();
+        for (var entry : all) {
+            store.trash().beginDay(entry, "they belong to no topic");
         }
         return all.size();
     }

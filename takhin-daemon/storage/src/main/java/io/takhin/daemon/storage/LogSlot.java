@@ -213,7 +213,12 @@ final class LogSlot implements OpenLogs.Owner {
         }
         var log = open;
         if (log == null) {
-            log = opened(store.fates().create(store.files(topic, id), this::config, owner));
+            log = opened(store.fates()
+                    .create(
+                            store.files(topic, id),
+                            this::config,
+                            owner,
+                            store.keepsTails().getAsBoolean()));
         }
         operations++;
         return log;

@@ -13,7 +13,8 @@ public final class Claims {
     public static final LogOwner OWNER = new LogOwner(CLUSTER.hashCode(), 0, -1, 0, 0, LogOwner.State.WHOLE);
 
     /** A partition has moved to other nodes. */
-    public static final LogClaims.None MOVED = new LogClaims.None(LogClaims.Listing.MOVED, OWNER.cluster(), 0);
+    public static final LogClaims.None MOVED =
+            new LogClaims.None(LogClaims.Listing.MOVED, OWNER.cluster(), 0, OWNER.history());
 
     private Claims() {}
 

@@ -110,6 +110,26 @@ class DiskLogStoreTest {
     }
 
     @Test
+    void goesOnReportingOrphansThatHaveMovedToTheTrash() throws Exception {
+        try (var store = new TestStore(temporary.resolve("logs"))) {
+            // Given
+            var gone = store.create("gone", 1, Map.of());
+            append(store.log(gone), batch("b"));
+            store.forget(gone);
+            store.restart();
+
+            // When
+            store.store().moveOrphansToTrash();
+            store.restart();
+
+            // Then
+            assertTrue(store.store().orphans().orElseThrow().contains(".trash/orphan-" + gone.id()));
+            assertEquals(1, store.store().acknowledgeOrphans());
+            assertEquals(Optional.empty(), store.store().orphans());
+        }
+    }
+
+    @Test
     void keepsAndReportsTheLogsOfUnknownTopicsUntilTheyAreAcknowledged() throws Exception {
         try (var store = new TestStore(temporary.resolve("logs"))) {
             // Given

@@ -100,6 +100,7 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
                 StorageOptions.in(data.resolve("logs")).standalone(StandaloneFiles.syncedOffsets(data)), rules);
         try (store) {
             store.open(image.clusterId(), image.topics(), (_, _) -> {});
+            store.moveOrphansToTrash();
             var producers = recover(store);
             reached.accept(Step.LOGS_RECOVERED);
             InitialSnapshots.write(data, ids, TERM, image, store, producers);

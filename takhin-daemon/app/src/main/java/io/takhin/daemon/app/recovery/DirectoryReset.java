@@ -6,6 +6,7 @@ import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.daemon.app.directory.DataDirectory;
 import io.takhin.daemon.app.directory.KeptFiles;
+import io.takhin.daemon.app.directory.LogsStamp;
 import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.RaftVolume;
 import io.takhin.daemon.app.directory.SecurityFiles;
@@ -37,6 +38,7 @@ public final class DirectoryReset {
     private static final Set<String> OWN = Set.of(
             "logs",
             LogsVolume.FILE,
+            LogsStamp.FILE,
             "meta",
             "raft",
             "raft-removed",
@@ -52,6 +54,7 @@ public final class DirectoryReset {
 
     private static final Set<String> BEFORE_JOINING = Set.of(
             LogsVolume.FILE,
+            LogsStamp.FILE,
             "tls",
             NodeCertificates.REQUIRED,
             SecurityFiles.ENFORCED,

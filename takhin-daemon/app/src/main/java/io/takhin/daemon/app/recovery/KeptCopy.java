@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
 record KeptCopy(String topic, String id, int partition, Path directory) {
 
     private static final Pattern LOG = Pattern.compile("(.+)-(\\d{1,6})");
-    private static final Pattern IN_TRASH = Pattern.compile("(?:stray|copy)-(.+)-(\\d{1,6})\\.([\\w-]{22})\\.\\d+");
-    private static final Pattern TOPIC = Pattern.compile("(?:stray-|deleted-)?([\\w-]{22})(?:\\.\\d+)?");
+    private static final Pattern IN_TRASH =
+            Pattern.compile("(?:stray|copy|orphan)-(.+)-(\\d{1,6})\\.([\\w-]{22})\\.\\d+");
+    private static final Pattern TOPIC = Pattern.compile("(?:stray-|orphan-|deleted-)?([\\w-]{22})(?:\\.\\d+)?");
 
     /** The copies in a directory of a partition, of a topic, or of all topics. Hidden subdirectories are skipped. */
     static List<KeptCopy> in(Path directory) throws IOException {

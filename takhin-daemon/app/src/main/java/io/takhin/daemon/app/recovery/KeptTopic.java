@@ -144,7 +144,7 @@ public final class KeptTopic {
                         others.isEmpty()
                                 ? "name a data directory, its before-reset-N, its logs/.trash, or a directory in that;"
                                       + " copy a file stray-TOPIC-PARTITION_OFFSET.log.N to TOPIC-PARTITION/OFFSET.log"
-                                      + " first"
+                                      + " first, and likewise rename a partition's directory to TOPIC-PARTITION"
                                 : "try " + others.stream().map(Path::toString).collect(Collectors.joining(" or ")));
     }
 

@@ -83,7 +83,7 @@ final class NodeClaims {
     }
 
     /** The absence of a claim. */
-    LogClaims.None none(LogClaims.Listing listing, int epoch) {
-        return new LogClaims.None(listing, clusterId.hashCode(), epoch);
+    LogClaims.None none(LogClaims.Listing listing, int epoch, int history) {
+        return new LogClaims.None(listing, clusterId.hashCode(), epoch, history);
     }
 }

@@ -338,8 +338,8 @@ public final class Replicas {
     private boolean settleUnclaimed(PartitionId id, int knownIn) throws IOException {
         var listing = listings.listing(id);
         int epoch = listings.epoch();
-        var fate = store.settle(
-                id, claims.none(listing == Listing.UNKNOWN && knownIn >= epoch ? Listing.DELETED : listing, epoch));
+        boolean isDeleted = listing == Listing.UNKNOWN && knownIn >= epoch;
+        var fate = store.settle(id, claims.none(isDeleted ? Listing.DELETED : listing, epoch, listings.history(id)));
         return fate.action() == LogFate.Action.DELETE || fate.finding() == Finding.ORPHAN;
     }
 

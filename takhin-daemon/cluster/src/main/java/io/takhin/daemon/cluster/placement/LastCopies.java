@@ -8,6 +8,7 @@ import io.takhin.daemon.cluster.group.StartupCatchUp;
 import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.status.DataGroupLocations;
 import io.takhin.daemon.core.metadata.DeletionPause;
+import io.takhin.daemon.core.metadata.Generation;
 import io.takhin.daemon.core.replica.LogClaims;
 import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.port.log.RemovalRule;
@@ -79,6 +80,16 @@ public record LastCopies(
     @Override
     public int epoch() {
         return groups.image().control().recovery().epoch();
+    }
+
+    @Override
+    public int history(PartitionId partition) {
+        return groups.image()
+                .topic(partition.topicId())
+                .filter(topic -> partition.partition() < topic.partitionCount())
+                .map(topic -> topic.generation(partition.partition()))
+                .orElse(Generation.FIRST)
+                .history();
     }
 
     private boolean hasCurrentMetadata() {

@@ -35,8 +35,9 @@ public sealed interface LogClaims {
      *
      * @param cluster the {@link LogOwner#cluster} of the node
      * @param epoch the present recovery epoch of the metadata
+     * @param history the {@link LogOwner#history} of the partition, if the metadata has it
      */
-    record None(Listing listing, int cluster, int epoch) implements LogClaims {}
+    record None(Listing listing, int cluster, int epoch, int history) implements LogClaims {}
 
     /** What the metadata says about a partition that no data group on the node has. */
     enum Listing {

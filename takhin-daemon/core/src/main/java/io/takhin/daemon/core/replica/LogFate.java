@@ -105,16 +105,19 @@ public record LogFate(Finding finding, LogOwner owner, RecoveryNeed need) {
         // A snapshot does not keep the log of a released partition on the node.
         boolean wasSynced =
                 claim.basis() == Basis.SYNCED && stored.state() != State.COPYING && wanted.state() != State.RELEASED;
+        boolean isForeign = stored.cluster() != wanted.cluster();
         boolean isOfOtherHistory = endOffset > 0
-                && (stored.cluster() != wanted.cluster()
-                        || (stored.history() != wanted.history() && claim.basis() != Basis.CONTINUED));
-        if (isOfOtherHistory && wantedEnd > 0) {
+                && (isForeign || (stored.history() != wanted.history() && claim.basis() != Basis.CONTINUED));
+        if (isOfOtherHistory && wantedEnd == 0) {
+            // Outside a recovery, a new partition has taken the name of a log that belonged to no topic.
+            return new LogFate(Finding.LONGER, wanted, uniqueNeed(isForeign || need != RecoveryNeed.KEPT));
+        }
+        if (isOfOtherHistory) {
             return wasSynced
                     ? new LogFate(Finding.FOREIGN, stored, RecoveryNeed.KEPT)
-                    : new LogFate(Finding.ABANDONED, wanted.in(State.COPYING), need);
+                    : new LogFate(Finding.ABANDONED, wanted.in(State.COPYING), uniqueNeed(isForeign));
         }
-        if (wanted.state() == State.RELEASED && !isOfOtherHistory) {
-
+        if (wanted.state() == State.RELEASED) {
             return new LogFate(Finding.RELEASED, wanted, need);
         }
         if (endOffset < wantedEnd) {
@@ -123,21 +126,30 @@ public record LogFate(Finding finding, LogOwner owner, RecoveryNeed need) {
                     : new LogFate(Finding.LAGGING, wanted.in(State.COPYING), need);
         }
         // The Raft log repeats what follows a snapshot, unless it has lost entries. The need is KEPT then.
-        boolean isReplayed = wasSynced && !isOfOtherHistory && need != RecoveryNeed.KEPT;
+        boolean isReplayed = wasSynced && need != RecoveryNeed.KEPT;
         return new LogFate(
                 endOffset > wantedEnd ? Finding.LONGER : Finding.EQUAL, wanted, isReplayed ? RecoveryNeed.SPARE : need);
     }
 
     private static LogFate unclaimed(LogOwner stored, LogClaims.None none, RecoveryNeed need) {
-        // A log without a manifest counts as one of this cluster's first recovery epoch.
+        // A log without a manifest counts as one of this cluster's first history and recovery epoch.
         boolean wasListed =
                 (stored.equals(LogOwner.NONE) || stored.cluster() == none.cluster()) && stored.epoch() == none.epoch();
+        boolean isForeign = stored.group() >= 0 && stored.cluster() != none.cluster();
+        boolean isUnique = isForeign || stored.history() != none.history();
         return switch (none.listing()) {
             case EXPECTED -> new LogFate(Finding.EXPECTED, stored, need);
             case MOVED ->
-                new LogFate(need == RecoveryNeed.MAY_BE_LAST_COPY ? Finding.LAST_COPY : Finding.MOVED, stored, need);
+                need == RecoveryNeed.MAY_BE_LAST_COPY
+                        ? new LogFate(Finding.LAST_COPY, stored, need)
+                        : new LogFate(Finding.MOVED, stored, isUnique ? uniqueNeed(isForeign) : need);
             case DELETED -> new LogFate(Finding.DELETED, stored, RecoveryNeed.SPARE);
             case UNKNOWN -> new LogFate(wasListed ? Finding.LEFTOVER : Finding.ORPHAN, stored, RecoveryNeed.KEPT);
         };
+    }
+
+    /** The need for the records of another history, which no other replica has. They are never spare. */
+    private static RecoveryNeed uniqueNeed(boolean isUnexplained) {
+        return isUnexplained ? RecoveryNeed.ORPHANED : RecoveryNeed.KEPT;
     }
 }

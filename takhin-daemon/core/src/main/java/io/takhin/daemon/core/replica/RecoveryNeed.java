@@ -7,5 +7,9 @@ public enum RecoveryNeed {
     /** The other replicas may be lost. The records are kept as long as that is uncertain. */
     MAY_BE_LAST_COPY,
     /** A recovery has not been acknowledged. The records are kept until it is, and for at least a day. */
-    KEPT
+    KEPT,
+    /**
+     * Neither a request nor a recovery explains the records. They are reported, and kept until that is acknowledged.
+     */
+    ORPHANED
 }

@@ -58,7 +58,7 @@ class LogFateTest {
 
     private static <C extends LogClaims> Stream<Case<C>> cases(Stream<C> claims) {
         var stored = owners(CLUSTER, CLUSTER + 1);
-        return claims.flatMap(each -> Stream.of(RecoveryNeed.values())
+        return claims.flatMap(each -> Stream.of(RecoveryNeed.SPARE, RecoveryNeed.MAY_BE_LAST_COPY, RecoveryNeed.KEPT)
                 .flatMap(need -> Stream.concat(
                         Stream.of(new Case<>(LogOwner.NONE, 0, each, need)),
                         stored.stream()
@@ -74,7 +74,8 @@ class LogFateTest {
 
     private static Stream<Case<LogClaims.None>> unclaimed() {
         return cases(Stream.of(Listing.values())
-                .flatMap(listing -> Stream.of(0, 1).map(epoch -> new LogClaims.None(listing, CLUSTER, epoch))));
+                .flatMap(listing ->
+                        Stream.of(0, 1).map(epoch -> new LogClaims.None(listing, CLUSTER, epoch, epoch - 1))));
     }
 
     /** Asserts that all cases that meet a condition follow a rule, and that there are such cases. */
@@ -154,12 +155,46 @@ class LogFateTest {
     void cutsRecordsThatARecoveryMayNeedOnlyIfTheRaftLogRepeatsThem() {
         assertAll(
                 claimed(),
-                each -> each.removesRecords() && each.fate().need() != each.need,
+                each -> each.removesRecords() && each.fate().need().compareTo(each.need) < 0,
                 each -> each.need != RecoveryNeed.KEPT
                         && each.claims.basis() == Basis.SYNCED
                         && each.stored.state() != State.COPYING
                         && each.stored.history() == each.claims.owner().history()
                         && each.stored.cluster() == CLUSTER);
+    }
+
+    @Test
+    void keepsTheRecordsOfAnotherHistoryForAtLeastADay() {
+        assertAll(
+                claimed(),
+                each -> each.removesRecords()
+                        && each.claims.basis() != Basis.CONTINUED
+                        && each.stored.history() != each.claims.owner().history(),
+                each -> each.fate().need().compareTo(RecoveryNeed.KEPT) >= 0);
+        assertAll(
+                unclaimed(),
+                each -> each.is(Action.DELETE)
+                        && each.claims.listing() != Listing.DELETED
+                        && each.stored.history() != each.claims.history(),
+                each -> each.fate().need().compareTo(RecoveryNeed.KEPT) >= 0);
+    }
+
+    @Test
+    void reportsTheRemovedRecordsOfAnotherClusterOrInThePlaceOfANewPartition() {
+        assertAll(
+                Stream.<Case<?>>concat(claimed(), unclaimed()),
+                each -> each.removesRecords()
+                        && each.stored.cluster() != CLUSTER
+                        && each.fate().finding() != Finding.DELETED,
+                each -> each.fate().need() == RecoveryNeed.ORPHANED);
+        assertAll(
+                claimed(),
+                each -> each.removesRecords()
+                        && each.need != RecoveryNeed.KEPT
+                        && each.claims.basis() != Basis.CONTINUED
+                        && each.claims.offsets().endOffset() == 0
+                        && each.stored.history() != each.claims.owner().history(),
+                each -> each.fate().need() == RecoveryNeed.ORPHANED);
     }
 
     @Test
@@ -172,7 +207,7 @@ class LogFateTest {
         assertAll(unclaimed(), each -> each.is(Action.DELETE), each -> switch (each.claims.listing()) {
             case EXPECTED -> false;
             case MOVED ->
-                each.need != RecoveryNeed.MAY_BE_LAST_COPY && each.fate().need() == each.need;
+                each.need != RecoveryNeed.MAY_BE_LAST_COPY && each.fate().need().compareTo(each.need) >= 0;
             case DELETED -> true;
             case UNKNOWN ->
                 each.stored.cluster() != CLUSTER + 1

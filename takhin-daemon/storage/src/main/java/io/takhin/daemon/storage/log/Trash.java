@@ -129,6 +129,30 @@ public final class Trash {
                 reason);
     }
 
+    /** Removes a directory with records of no topic, which becomes one of the {@link #orphans}. Does not sync. */
+    public void keepOrphan(Path victim) throws IOException {
+        schedule(Files.move(victim, free(TrashName.of(Kind.ORPHAN, victim)), StandardCopyOption.ATOMIC_MOVE), 0);
+    }
+
+    /** The entries that stay until {@link #beginDay} is called for them. */
+    public Stream<Path> orphans() {
+        return entries.entrySet().stream()
+                .filter(entry -> entry.getValue().kind == Kind.ORPHAN)
+                .map(Map.Entry::getKey);
+    }
+
+    /** Turns an entry into one that stays for a day from now. */
+    public void beginDay(Path entry, String reason) throws IOException {
+        added(
+                entry,
+                Files.move(
+                        entry,
+                        free(new TrashName(Kind.STRAY, TrashName.parse(entry).label()))),
+                0,
+                reason);
+        entries.remove(entry);
+    }
+
     /** Like {@link #keep}, but the file stays in place until the caller removes it. */
     public void keepCopy(Path file, String reason) throws IOException {
         var target = free(TrashName.of(Kind.STRAY, file));
@@ -250,20 +274,16 @@ public final class Trash {
     public void deleteDue() {
         ends.values().retainAll(entries.keySet());
         entries.forEach((path, entry) -> {
-            var need = entry.kind == Kind.DELETED ? RecoveryNeed.SPARE : rule.of(entry.partition);
+            var need = switch (entry.kind) {
+                case DELETED -> RecoveryNeed.SPARE;
+                case COPY, STRAY -> rule.of(entry.partition);
+                case ORPHAN -> RecoveryNeed.ORPHANED;
+            };
             try {
                 if (need == RecoveryNeed.SPARE && time.nanoseconds() - entry.dueNanos >= 0) {
                     delete(path);
                 } else if (need == RecoveryNeed.KEPT && entry.kind == Kind.COPY) {
-                    added(
-                            path,
-                            Files.move(
-                                    path,
-                                    free(new TrashName(
-                                            Kind.STRAY, TrashName.parse(path).label()))),
-                            0,
-                            LAST_COPY);
-                    entries.remove(path);
+                    beginDay(path, LAST_COPY);
                 }
             } catch (IOException e) {
                 entries.remove(path);

@@ -19,13 +19,14 @@ import java.util.regex.Pattern;
  * stray-[topic]-[p].[topicId].[n]/       the same, kept for at least a day
  * stray-[topic]-[p]_[file].[n]           a segment of a partition, kept for at least a day
  * stray-[name].[n]                       other files that are kept for at least a day
+ * orphan-...                             like a stray, but kept until an operator acknowledges it
  * </pre>
  *
  * @param label the name without its prefix and number
  */
 record TrashName(Kind kind, String label) {
 
-    private static final Pattern NAME = Pattern.compile("(copy|stray)-(.*)\\.\\d+");
+    private static final Pattern NAME = Pattern.compile("(copy|stray|orphan)-(.*)\\.\\d+");
     private static final Pattern PARTITION = Pattern.compile(".*-(\\d{1,9})\\.([\\w-]{22})");
 
     /** How long an entry stays. */
@@ -35,13 +36,15 @@ record TrashName(Kind kind, String label) {
         /** Also until no recovery may need it. */
         COPY,
         /** Also for a day. */
-        STRAY
+        STRAY,
+        /** Until an operator acknowledges it; it then becomes a stray. */
+        ORPHAN
     }
 
     static TrashName parse(Path entry) {
         var name = NAME.matcher(String.valueOf(entry.getFileName()));
         return name.matches()
-                ? new TrashName(name.group(1).equals("copy") ? Kind.COPY : Kind.STRAY, name.group(2))
+                ? new TrashName(Kind.valueOf(name.group(1).toUpperCase(Locale.ROOT)), name.group(2))
                 : of(Kind.DELETED, entry);
     }
 
@@ -58,7 +61,11 @@ record TrashName(Kind kind, String label) {
     /** The name for records from the directory of a log. */
     static TrashName of(PartitionId id, Path log, RecoveryNeed need) {
         return new TrashName(
-                need == RecoveryNeed.KEPT ? Kind.STRAY : Kind.COPY,
+                switch (need) {
+                    case SPARE, MAY_BE_LAST_COPY -> Kind.COPY;
+                    case KEPT -> Kind.STRAY;
+                    case ORPHANED -> Kind.ORPHAN;
+                },
                 shortened(log).replaceFirst("-\\d+$", "") + "-" + id.partition() + "." + id.topicId());
     }
 
