@@ -49,6 +49,9 @@ public final class DataDirectory implements AutoCloseable {
      */
     private @Nullable DataDirectory raftLog;
 
+    /** The same for the partition logs. */
+    private @Nullable DataDirectory logs;
+
     private DataDirectory(Path path, FileChannel channel, FileLock lock) {
         this.path = path;
         this.channel = channel;
@@ -106,6 +109,9 @@ public final class DataDirectory implements AutoCloseable {
             }
             var directory = new DataDirectory(path, channel, lock);
             directory.lockRaftLog();
+            if (versioned) {
+                directory.lockLogs();
+            }
             return directory;
         } catch (IOException | RuntimeException e) {
             channel.close();
@@ -229,6 +235,21 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    private void lockLogs() throws IOException {
+        var link = NodeVolumes.logs(path);
+        try {
+            logs = Files.isSymbolicLink(link) && Files.isDirectory(link) ? take(link, false) : null;
+        } catch (TakhinException e) {
+            // A node starts even if that disk is full or read-only, and then reports its replicas as offline.
+            if (e.error().code() == ErrorCode.CONFLICT) {
+                close();
+                throw e.withHint(
+                        "a copy of a data directory links to the same partition logs; copy those too, or stop that"
+                                + " process");
+            }
+        }
+    }
+
     public Path path() {
         return path;
     }
@@ -238,6 +259,9 @@ public final class DataDirectory implements AutoCloseable {
     public void close() throws IOException {
         if (raftLog != null) {
             raftLog.close();
+        }
+        if (logs != null) {
+            logs.close();
         }
         lock.release();
         channel.close();

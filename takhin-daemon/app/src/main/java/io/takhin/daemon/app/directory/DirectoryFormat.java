@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -41,8 +42,17 @@ public final class DirectoryFormat {
     static void require(Path directory) throws IOException {
         // Looks for data before reading the version, because another process may be writing the version and then the
         // first data.
-        boolean used = hasData(directory);
+        var data = data(directory);
+        boolean used = !data.isEmpty();
         int found = version(directory);
+        if (found == 0 && data.equals(List.of("logs"))) {
+            throw TakhinException.of(
+                    ErrorCode.REFUSED,
+                    "data directory " + directory + " has only partition logs, which a node can't use alone: put its"
+                            + " other files back, or move all entries of logs, also the hidden"
+                            + " ones, to another directory, from which takhin node restore-topic"
+                            + " reads the records");
+        }
         if (found == 0 && used) {
             throw TakhinException.of(
                     ErrorCode.REFUSED,
@@ -92,14 +102,16 @@ public final class DirectoryFormat {
         }
     }
 
-    private static boolean hasData(Path directory) throws IOException {
+    /** Those of {@link #DATA} that a directory has. */
+    private static List<String> data(Path directory) throws IOException {
+        var found = new ArrayList<String>();
         for (var name : DATA) {
             var path = directory.resolve(name);
             if (Files.isDirectory(path) ? !isEmpty(path) : Files.exists(path)) {
-                return true;
+                found.add(name);
             }
         }
-        return false;
+        return found;
     }
 
     /** Whether a directory counts as empty. An operator may have prepared it, for instance as a mount point. */

@@ -3,6 +3,7 @@ package io.takhin.daemon.app.directory;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
+import io.takhin.daemon.cluster.node.NodeFiles;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.retry.Retry;
@@ -62,9 +63,12 @@ public final class LogsStamp implements AutoCloseable {
                             ErrorCode.REFUSED,
                             "the partition logs in " + NodeVolumes.logs(data) + " are from " + volumeTime.get()
                                     + ", but the rest of the data directory is from " + ownTime.get())
-                    .withHint("start from the newest data directory. Without one, takhin node reset --force --data-dir "
-                            + data + " keeps the logs aside for takhin node restore-topic. If you delete " + own
-                            + " instead, the node starts and erases the later records");
+                    .withHint("start from the newest data directory. Without one, "
+                            + (NodeFiles.isOnlyNode(data)
+                                    ? "copy the logs for takhin node restore-topic, and then delete " + own
+                                            + ": the node starts and erases the later records"
+                                    : "run takhin node reset --force --data-dir " + data
+                                            + ", which keeps the logs aside for takhin node restore-topic"));
         }
     }
 

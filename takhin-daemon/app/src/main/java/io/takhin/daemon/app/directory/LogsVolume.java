@@ -3,14 +3,17 @@ package io.takhin.daemon.app.directory;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DamagedFileException;
+import io.takhin.common.file.DurableFiles;
 import io.takhin.common.file.StateFile;
 import io.takhin.daemon.file.FreeSpace;
 import io.takhin.daemon.file.NodeVolumes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * The partition logs on a file system of their own, which is mounted at {@code logs} or linked from there. Lost logs
@@ -20,6 +23,9 @@ import java.util.function.Consumer;
 public record LogsVolume(Path data, MountPoints mounts) {
 
     public static final String FILE = "logs-volume";
+
+    /** The names of a node's files on the volume: the directories of topics, the trash and the stamp. */
+    private static final Pattern OWN = Pattern.compile("[\\w-]{22}|\\.trash|\\." + LogsStamp.FILE);
 
     record Content(String mountPoint) {}
 
@@ -81,6 +87,40 @@ public record LogsVolume(Path data, MountPoints mounts) {
             }
             return 0;
         };
+    }
+
+    /** Whether an entry of a data directory is {@code logs} on another disk, and has no files of a node. */
+    public static boolean isEmptyVolume(Path entry) throws IOException {
+        return isVolume(entry) && content(entry).isEmpty();
+    }
+
+    /**
+     * Deletes an entry of a data directory. If it is {@code logs} on another disk, only the node's files in it are
+     * deleted.
+     */
+    public static void deleteEntry(Path entry) throws IOException {
+        if (!isVolume(entry)) {
+            DurableFiles.deleteTree(entry);
+            return;
+        }
+        for (var each : content(entry)) {
+            DurableFiles.deleteTree(each);
+        }
+        DurableFiles.syncDirectory(entry);
+    }
+
+    private static boolean isVolume(Path entry) throws IOException {
+        return entry.endsWith("logs")
+                && Files.isDirectory(entry)
+                && (Files.isSymbolicLink(entry) || mountPoint(entry).equals(entry.toRealPath()));
+    }
+
+    private static List<Path> content(Path volume) throws IOException {
+        try (var entries = Files.list(volume)) {
+            return entries.filter(
+                            entry -> OWN.matcher(DataDirectory.fileOf(entry)).matches())
+                    .toList();
+        }
     }
 
     private TakhinException unmounted(String mountPoint) {

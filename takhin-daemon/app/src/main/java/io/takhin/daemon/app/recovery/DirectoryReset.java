@@ -107,6 +107,8 @@ public final class DirectoryReset {
                                 + " other nodes have everything. If a recovery excluded it, or another machine"
                                 + " has its id, add --force, which moves the files aside");
             }
+            // An old copy of a directory links to the logs that its node has used since.
+            new LogsStamp(path).require();
             if (hasRecords(path) && RemovedMark.mayBeLastCopy(path)) {
                 requireOtherCopy(directory.path());
             }
@@ -114,7 +116,7 @@ public final class DirectoryReset {
                 forbidFounding(path);
                 RaftVolume.clear(path);
                 for (var entry : content) {
-                    DurableFiles.deleteTree(entry);
+                    LogsVolume.deleteEntry(entry);
                 }
                 DurableFiles.syncDirectory(path);
             }
@@ -196,9 +198,12 @@ public final class DirectoryReset {
         if (!Files.isDirectory(logs)) {
             return false;
         }
+        // The logs may be linked to another disk, which also has the files that earlier resets have kept.
+        var root = logs.toRealPath();
         try (var files =
-                Files.find(logs, 4, (file, attributes) -> name(file).endsWith(".log") && attributes.size() > 0)) {
-            return files.findFirst().isPresent();
+                Files.find(root, 4, (file, attributes) -> name(file).endsWith(".log") && attributes.size() > 0)) {
+            return files.anyMatch(
+                    file -> !DataDirectory.isPermanent(root.relativize(file).getName(0)));
         }
     }
 
@@ -267,7 +272,11 @@ public final class DirectoryReset {
     private static List<Path> content(Path directory) throws IOException {
         var content = new ArrayList<Path>();
         try (var entries = Files.newDirectoryStream(directory, entry -> isOwn(name(entry)))) {
-            entries.forEach(content::add);
+            for (var entry : entries) {
+                if (!LogsVolume.isEmptyVolume(entry)) {
+                    content.add(entry);
+                }
+            }
         }
         // The Raft logs are removed first: without them, a node does not start on the remains of an interrupted reset.
         content.sort(Comparator.comparing((Path entry) -> !entry.endsWith("raft"))

@@ -12,6 +12,7 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.app.directory.DataDirectory;
 import io.takhin.daemon.app.directory.DirectoryOwner;
+import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.RaftVolume;
 import io.takhin.daemon.app.logging.DaemonLog;
 import io.takhin.daemon.app.settings.DataGroups;
@@ -31,6 +32,7 @@ import io.takhin.daemon.core.metadata.MetadataIndex;
 import io.takhin.daemon.core.metadata.MetadataMachine;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.security.SecurityChange;
+import io.takhin.daemon.file.NodeVolumes;
 import io.takhin.daemon.port.IdSource;
 import io.takhin.daemon.port.SaltSecret;
 import io.takhin.daemon.port.log.OfflineCause;
@@ -103,8 +105,11 @@ public final class DirectoryRestore {
     public static void requireEmpty(Path directory) throws IOException {
         DirectoryOwner.require(directory, "backup restore");
         if (Files.exists(directory)) {
+            var logs = NodeVolumes.logs(directory);
+            boolean hasEmptyVolume = LogsVolume.isEmptyVolume(logs);
             try (var entries = Files.list(directory)) {
-                var other = entries.filter(entry -> !DataDirectory.isPermanent(entry))
+                var other = entries.filter(
+                                entry -> !DataDirectory.isPermanent(entry) && !(hasEmptyVolume && entry.equals(logs)))
                         .findFirst();
                 if (other.isPresent() && !UnfinishedRestore.isIn(directory)) {
                     throw TakhinException.of(
@@ -290,7 +295,7 @@ public final class DirectoryRestore {
         try (var entries = Files.list(directory)) {
             for (var entry : entries.toList()) {
                 if (!DataDirectory.isPermanent(entry)) {
-                    DurableFiles.deleteTree(entry);
+                    LogsVolume.deleteEntry(entry);
                 }
             }
         }

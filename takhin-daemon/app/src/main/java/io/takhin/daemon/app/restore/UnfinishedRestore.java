@@ -6,6 +6,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DamagedFileException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.file.StateFile;
+import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.RaftVolume;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.port.IdSource;
@@ -54,7 +55,7 @@ public record UnfinishedRestore(@Nullable String manifest, long timeMs, boolean 
             DurableFiles.deleteTree(directory.resolve("snapshots"));
             RaftVolume.clear(directory);
             if (found.skipsDamage) {
-                DurableFiles.deleteTree(directory.resolve("logs"));
+                LogsVolume.deleteEntry(directory.resolve("logs"));
             }
         }
         var mark = new UnfinishedRestore(key.key(), key.timeMs(), input.skipsDamage(), cluster);

@@ -63,4 +63,23 @@ class DataDirectoryTest {
         // Then
         assertEquals(ErrorCode.STORAGE, refused.error().code());
     }
+
+    @Test
+    void aCopyThatLinksToTheLogsOfARunningNodeIsRefused(@TempDir Path root) throws IOException {
+        // Given
+        var volume = Files.createDirectory(root.resolve("volume"));
+        var original = Files.createDirectory(root.resolve("original"));
+        var copy = Files.createDirectory(root.resolve("copy"));
+        Files.createSymbolicLink(original.resolve("logs"), volume);
+        Files.createSymbolicLink(copy.resolve("logs"), volume);
+
+        // When
+        try (var _ = DataDirectory.take(original)) {
+            var refusal = assertThrows(TakhinException.class, () -> DataDirectory.take(copy));
+
+            // Then
+            assertEquals(ErrorCode.CONFLICT, refusal.error().code());
+        }
+        DataDirectory.take(copy).close();
+    }
 }

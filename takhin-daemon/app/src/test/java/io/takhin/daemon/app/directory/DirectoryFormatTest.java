@@ -35,7 +35,7 @@ class DirectoryFormatTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"node.json", "meta/commands/0.log", "logs/id/t-0/0.log", "removed.json", "tls/node.pem"})
+    @ValueSource(strings = {"node.json", "meta/commands/0.log", "removed.json", "tls/node.pem"})
     void refusesDataWithoutAVersion(String file) throws IOException {
         // Given
         write("data/lock", "1");
@@ -43,6 +43,18 @@ class DirectoryFormatTest {
 
         // Then
         assertRefusedAndUntouched(NO_VERSION);
+    }
+
+    @Test
+    void refusesPartitionLogsWithoutTheRestOfTheirDirectory() throws IOException {
+        // Given
+        write("data/logs/id/t-0/0.log", "old");
+
+        // Then
+        assertRefusedAndUntouched(
+                "has only partition logs, which a node can't use alone: put its other files back, or move all entries"
+                        + " of logs, also the hidden ones, to another directory, from which takhin node restore-topic"
+                        + " reads the records");
     }
 
     @Test

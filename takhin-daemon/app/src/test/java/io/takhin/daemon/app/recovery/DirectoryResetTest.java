@@ -1,6 +1,7 @@
 package io.takhin.daemon.app.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -93,6 +94,42 @@ class DirectoryResetTest {
         // Then
         assertTrue(refused.error().hint().contains("rename the directory"), refused.error()::toString);
         assertTrue(content().contains("logs"));
+    }
+
+    @Test
+    void findsTheRecordsOfAnOnlyNodeOnALinkedDisk(@TempDir Path volume) throws IOException {
+        // Given
+        create("meta/offsets");
+        Files.createSymbolicLink(directory.resolve("logs"), volume);
+        Files.writeString(
+                Files.createDirectories(volume.resolve("A".repeat(22) + "/orders-0"))
+                        .resolve("0.log"),
+                "a record");
+
+        // When
+        var refused = assertThrows(TakhinException.class, () -> DirectoryReset.reset(directory, true, false));
+
+        // Then
+        assertTrue(refused.error().message().contains("may have the last copy"), refused.error()::toString);
+    }
+
+    @Test
+    void keepsTheLinkToADiskForTheLogsAndTheOtherFilesOnIt(@TempDir Path volume) throws IOException {
+        // Given
+        create("node.json", "removed.json");
+        Files.createSymbolicLink(directory.resolve("logs"), volume);
+        var topic = Files.createDirectory(volume.resolve("A".repeat(22)));
+        var notes = Files.writeString(volume.resolve("notes"), "mine");
+
+        // When
+        boolean changed = DirectoryReset.reset(directory, false, false).changed();
+
+        // Then
+        assertTrue(changed);
+        assertFalse(Files.exists(topic));
+        assertTrue(Files.exists(notes));
+        assertTrue(Files.isSymbolicLink(directory.resolve("logs")));
+        assertFalse(DirectoryReset.reset(directory, false, false).changed());
     }
 
     @Test

@@ -98,6 +98,19 @@ class DirectoryRestoreTest {
     }
 
     @Test
+    void restoresOntoAnEmptyDiskForTheLogs(@TempDir Path volume) throws IOException {
+        // Given
+        Files.createDirectory(volume.resolve("lost+found"));
+        Files.createSymbolicLink(directory.resolve("logs"), volume);
+
+        // When
+        restore(stored().get());
+
+        // Then
+        assertTrue(Files.isDirectory(volume.resolve(TOPIC_ID)));
+    }
+
+    @Test
     void skipsProducerIdsAndLeaderEpochsThatTheOriginalMayHaveUsedAfterTheBackup() throws IOException {
         // When
         var restored = restore(stored().get());
