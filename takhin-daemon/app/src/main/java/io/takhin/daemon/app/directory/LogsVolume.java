@@ -89,9 +89,9 @@ public record LogsVolume(Path data, MountPoints mounts) {
         };
     }
 
-    /** Whether an entry of a data directory is {@code logs} on another disk, and has no files of a node. */
+    /** Whether an entry of a data directory is {@code logs} on another disk, and counts as empty. */
     public static boolean isEmptyVolume(Path entry) throws IOException {
-        return isVolume(entry) && content(entry).isEmpty();
+        return isVolume(entry) && content(entry).stream().allMatch(DataDirectory::isPermanent);
     }
 
     /**
@@ -104,7 +104,9 @@ public record LogsVolume(Path data, MountPoints mounts) {
             return;
         }
         for (var each : content(entry)) {
-            DurableFiles.deleteTree(each);
+            if (OWN.matcher(DataDirectory.fileOf(each)).matches()) {
+                DurableFiles.deleteTree(each);
+            }
         }
         DurableFiles.syncDirectory(entry);
     }
@@ -117,9 +119,7 @@ public record LogsVolume(Path data, MountPoints mounts) {
 
     private static List<Path> content(Path volume) throws IOException {
         try (var entries = Files.list(volume)) {
-            return entries.filter(
-                            entry -> OWN.matcher(DataDirectory.fileOf(entry)).matches())
-                    .toList();
+            return entries.toList();
         }
     }
 

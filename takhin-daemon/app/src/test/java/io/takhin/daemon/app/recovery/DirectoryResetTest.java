@@ -129,6 +129,7 @@ class DirectoryResetTest {
         assertFalse(Files.exists(topic));
         assertTrue(Files.exists(notes));
         assertTrue(Files.isSymbolicLink(directory.resolve("logs")));
+        Files.delete(notes);
         assertFalse(DirectoryReset.reset(directory, false, false).changed());
     }
 
