@@ -85,6 +85,13 @@ class LogOwnershipTest {
                 counts::toString);
     }
 
+    @Test
+    void aPowerLossDoesNotBringBackPartsOfALogThatHasMoved() {
+        for (long seed : List.of(7_042_240L, 8_013_893L)) {
+            new Node(new Random(new SplittableRandom(seed).nextLong())).live();
+        }
+    }
+
     private static final class Node {
 
         final List<String> trace = new ArrayList<>();

@@ -100,7 +100,7 @@ public final class Trash {
     }
 
     /**
-     * Like {@link #take} for the directory of a log whose partition may continue.
+     * Like {@link #take} for the directory of a log whose partition may continue. Durable on return.
      *
      * @throws IOException if it can't be moved and is not spare; it stays in place then
      */
@@ -108,7 +108,12 @@ public final class Trash {
         var target = free(TrashName.of(partition, log, need));
         try {
             Files.createDirectories(directory);
-            Files.move(log, target, StandardCopyOption.ATOMIC_MOVE);
+            // The monitor keeps the directory of the topic from being deleted before it is synced.
+            synchronized (this) {
+                Files.move(log, target, StandardCopyOption.ATOMIC_MOVE);
+                // A power loss must not bring the log back after some of its files were deleted.
+                DurableFiles.syncParent(log);
+            }
         } catch (IOException e) {
             if (need != RecoveryNeed.SPARE) {
                 throw e;
