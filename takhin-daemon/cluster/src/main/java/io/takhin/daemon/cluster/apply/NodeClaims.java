@@ -55,19 +55,26 @@ final class NodeClaims {
         return new Claim(owner.equals(last) ? last : owner, state.offsets(), basis);
     }
 
-    /** Whether no other data group has applied a later generation of a partition than this state has. */
+    /**
+     * Whether no other data group has a later generation of a partition than this state has, now or after a restart.
+     */
     boolean isNewest(DataGroupImage group, PartitionId id) {
         for (var other : groups.values()) {
             var image = other.image();
             if (image.group() != group.group()
-                    && image.has(id)
-                    && DataGroupImage.newest(List.of(group, image), id)
-                            .filter(newest -> newest.group() != group.group())
-                            .isPresent()) {
+                    && (isLater(image, group, id)
+                            || other.saved().stream().anyMatch(saved -> isLater(saved, group, id)))) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static boolean isLater(DataGroupImage other, DataGroupImage group, PartitionId id) {
+        return other.has(id)
+                && DataGroupImage.newest(List.of(group, other), id)
+                        .filter(newest -> newest.group() != group.group())
+                        .isPresent();
     }
 
     /** Whether a data group has a partition now. */

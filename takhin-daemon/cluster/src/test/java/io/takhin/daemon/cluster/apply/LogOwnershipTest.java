@@ -92,6 +92,11 @@ class LogOwnershipTest {
         }
     }
 
+    @Test
+    void anEarlierGenerationDoesNotRepairALogThatALaterSnapshotNames() {
+        new Node(new Random(new SplittableRandom(8_020_382).nextLong())).live();
+    }
+
     private static final class Node {
 
         final List<String> trace = new ArrayList<>();
