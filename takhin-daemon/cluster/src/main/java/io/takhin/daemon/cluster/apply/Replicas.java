@@ -12,6 +12,7 @@ import io.takhin.daemon.core.replica.LogClaims.Listing;
 import io.takhin.daemon.core.replica.LogEffect;
 import io.takhin.daemon.core.replica.LogFate;
 import io.takhin.daemon.core.replica.LogFate.Finding;
+import io.takhin.daemon.core.replica.LostOffsets;
 import io.takhin.daemon.port.log.LogStore;
 import io.takhin.daemon.port.log.ReplicaLog;
 import io.takhin.daemon.port.log.ReplicaStore;
@@ -30,6 +31,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The node's partition logs, shared by its data groups. A data group <em>settles</em> a log before it uses it: the
@@ -137,13 +139,11 @@ public final class Replicas {
 
     /** Opens the logs of all data groups, which must have loaded their snapshots. */
     public void open(LogStore.Progress progress) throws IOException {
-
         var groups = claims.images();
         var topics = new HashMap<TopicId, DataGroupImage.Placed>();
         var newest = new HashMap<PartitionId, Claim>();
         for (var group : groups) {
             for (var placed : group.topics()) {
-
                 topics.merge(placed.topic().id(), placed, BinaryOperator.maxBy(BY_PARTITIONS_AND_AGE));
             }
             group.partitions()
@@ -158,12 +158,27 @@ public final class Replicas {
         for (boolean isNewest : List.of(true, false)) {
             for (var group : groups) {
                 var partitions = group.partitions()
+                        .filter(id -> !isSettled(group, id, newest.get(id)))
                         .filter(id -> claims.isNewest(group, id) == isNewest)
                         .toList();
                 store.forEach(partitions, id -> settle(group, id, Basis.SYNCED));
             }
         }
-        groups.forEach(group -> group.topics().forEach(placed -> configure(group, placed.topic())));
+        groups.forEach(group -> group.topics().stream()
+                .filter(placed -> !placed.equals(topics.get(placed.topic().id())))
+                .forEach(placed -> configure(group, placed.topic())));
+    }
+
+    /** Whether {@link ReplicaStore#openAll} has left nothing to do for a data group's log, given the newest claim. */
+    private boolean isSettled(DataGroupImage group, PartitionId id, @Nullable Claim newest) {
+        return newest != null
+                && newest.owner().group() == group.group()
+                && newest.offsets().endOffset() > 0
+                && group.partition(id).lost().equals(LostOffsets.NONE)
+                && store.replica(id)
+                        .filter(log -> log.owner().equals(newest.owner())
+                                && log.endOffset() == newest.offsets().endOffset())
+                        .isPresent();
     }
 
     /** Sweeps the logs that an earlier process has left too, from now on. Call it when the node has caught up. */
