@@ -2,6 +2,7 @@ package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
@@ -285,5 +286,6 @@ class DamagedFilesIT {
                 () -> cluster.call(node, AdminMethods.CLUSTER_VERIFY, new ClusterVerify.Request())
                         .identical());
         assertTrue(reasons(node).contains("replica-repaired"));
+        assertNotEquals(List.of(), cluster.repairs(node));
     }
 }

@@ -371,6 +371,13 @@ public final class ProcessCluster extends TestCluster implements AutoCloseable {
         return read(newestRun(id).log, 0);
     }
 
+    /** The lines in the log of all runs of a node that report a repaired replica. */
+    public List<String> repairs(int id) {
+        return log(id).lines()
+                .filter(line -> line.contains("a damaged replica was repaired"))
+                .toList();
+    }
+
     /** The log of a node since its last start. */
     public String logOfRun(int id) {
         var run = newestRun(id);

@@ -220,13 +220,7 @@ class ClusterFaultsIT {
      */
     private static void assertNoRepair(ProcessCluster cluster) {
         for (int id : cluster.ids()) {
-            assertEquals(
-                    List.of(),
-                    cluster.log(id)
-                            .lines()
-                            .filter(line -> line.contains("a damaged replica was repaired"))
-                            .toList(),
-                    "node " + id);
+            assertEquals(List.of(), cluster.repairs(id), "node " + id);
         }
     }
 
