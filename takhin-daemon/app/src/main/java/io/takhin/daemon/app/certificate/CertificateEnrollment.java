@@ -16,6 +16,7 @@ import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.settings.OperatorFile;
 import io.takhin.daemon.cluster.node.NodeIdentity;
 import io.takhin.daemon.port.ClusterView;
+import io.takhin.daemon.retry.Retry;
 import io.takhin.daemon.security.ClusterCa;
 import io.takhin.daemon.security.NodeCertificates;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Obtains a node's first certificate: with the key of a new cluster, or with a join token. */
 public record CertificateEnrollment(
@@ -183,6 +185,7 @@ public record CertificateEnrollment(
             Consumer<String> refused) {
         int id = configuration.node().id();
         var issuer = new ClusterCa(certificates);
+        var retry = new Retry("join the cluster");
         try {
             do {
                 var members =
@@ -191,12 +194,12 @@ public record CertificateEnrollment(
                         new JoinTicket("", issuer.joinSecret(key.ca(), id), id, "", issuer.hash(key.ca()), members);
                 try {
                     requestJoin(ticket, raft, ClusterCa.newKeys().getPublic());
+                    retry.succeeded();
                 } catch (TakhinException e) {
-                    if (e.error().code() == ErrorCode.REFUSED) {
-                        LOG.atError().addKeyValue("reason", e.error().message()).log("The cluster refuses this node");
+                    boolean isRefused = e.error().code() == ErrorCode.REFUSED;
+                    retry.failed(e, isRefused ? Level.WARN : Level.DEBUG);
+                    if (isRefused) {
                         refused.accept(e.error().message());
-                    } else {
-                        LOG.atDebug().setCause(e).log("No member adds this node yet");
                     }
                 }
             } while (!ended.await(ASK_AGAIN.toSeconds(), TimeUnit.SECONDS));

@@ -1,5 +1,7 @@
 package io.takhin.daemon.kafka.share;
 
+import io.takhin.daemon.retry.Retry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -8,8 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.share.dlq.ShareGroupDLQManager;
 import org.apache.kafka.server.share.dlq.ShareGroupDLQRecordParameter;
+import org.slf4j.event.Level;
 
 /**
  * The records of one share partition that wait for their dead-letter topic (KIP-1191). They are stored as archiving
@@ -19,9 +24,10 @@ import org.apache.kafka.server.share.dlq.ShareGroupDLQRecordParameter;
  */
 final class DeadLetterQueue implements ShareGroupDLQManager {
 
-    private static final long RETRY_MS = 500;
+    private static final Duration DELAY_MIN = Duration.ofMillis(500);
 
     private final DeadLetterWriter writer;
+    private final Retry retry;
     private final BooleanSupplier isCurrent;
     private final Executor shareThread;
     private final Consumer<CompletableFuture<?>> onQueued;
@@ -42,10 +48,13 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
      */
     DeadLetterQueue(
             DeadLetterWriter writer,
+            String group,
+            TopicIdPartition partition,
             BooleanSupplier isCurrent,
             Executor shareThread,
             Consumer<CompletableFuture<?>> onQueued) {
         this.writer = writer;
+        this.retry = new Retry("write the dead letters of group " + group + " for " + partition.topicPartition());
         this.isCurrent = isCurrent;
         this.shareThread = shareThread;
         this.onQueued = onQueued;
@@ -68,11 +77,7 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
         synchronized (this) {
             taken = pending.entrySet().stream().map(Map.Entry::copyOf).toList();
         }
-        long end = isCurrent.getAsBoolean()
-                ? writer.write(taken.stream()
-                        .map(entry -> from(entry.getKey(), entry.getValue().range))
-                        .toList())
-                : Long.MAX_VALUE;
+        long end = isCurrent.getAsBoolean() ? write(taken) : Long.MAX_VALUE;
         synchronized (this) {
             for (var entry : taken) {
                 if (entry.getKey() < end) {
@@ -85,8 +90,26 @@ final class DeadLetterQueue implements ShareGroupDLQManager {
                 }
             }
             if (!pending.isEmpty()) {
-                writer.schedule(this::round, end > taken.getFirst().getKey() ? 0 : RETRY_MS);
+                writer.schedule(
+                        this::round,
+                        end > taken.getFirst().getKey()
+                                ? 0
+                                : DELAY_MIN.toMillis() + retry.remaining().toMillis());
             }
+        }
+    }
+
+    /** Returns the offset before which all records are settled. */
+    private long write(List<Map.Entry<Long, Pending>> ranges) {
+        try {
+            long end = writer.write(ranges.stream()
+                    .map(entry -> from(entry.getKey(), entry.getValue().range))
+                    .toList());
+            retry.succeeded();
+            return end;
+        } catch (RetriableException e) {
+            retry.failed(e, Level.WARN);
+            return ranges.getFirst().getKey();
         }
     }
 

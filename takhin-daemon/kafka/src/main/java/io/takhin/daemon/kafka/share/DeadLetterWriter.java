@@ -101,8 +101,9 @@ final class DeadLetterWriter implements AutoCloseable {
 
     /**
      * Writes one batch of dead letters for the first offsets of the ranges, which must ascend and belong to one share
-     * partition. Returns the offset before which all records are settled. After a temporary failure, that is the first
-     * offset of the first range.
+     * partition. Returns the offset before which all records are settled.
+     *
+     * @throws RetriableException after a temporary failure
      */
     long write(List<ShareGroupDLQRecordParameter> ranges) {
         var first = ranges.getFirst();
@@ -134,21 +135,16 @@ final class DeadLetterWriter implements AutoCloseable {
                 }
             }
             return end;
+        } catch (RetriableException e) {
+            throw e;
         } catch (RuntimeException e) {
-            boolean temporary = e instanceof RetriableException;
-            if (logged.isDue(temporary + first.groupId())) {
+            if (logged.isDue("archived" + first.groupId())) {
                 LOG.atWarn()
                         .addKeyValue("group", first.groupId())
                         .addKeyValue("partition", first.topicIdPartition().topicPartition())
                         .addKeyValue("offset", first.firstOffset())
                         .addKeyValue("reason", e.getMessage())
-                        .log(
-                                temporary
-                                        ? "Can't write dead letters; trying again"
-                                        : "Archived records without dead letters");
-            }
-            if (temporary) {
-                return first.firstOffset();
+                        .log("Archived records without dead letters");
             }
             ranges.forEach(range ->
                     counts.add(ShareCounts.Event.DEAD_LETTER_FAILED, range.lastOffset() - range.firstOffset() + 1));

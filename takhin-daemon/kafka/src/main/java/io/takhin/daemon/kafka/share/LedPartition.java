@@ -92,7 +92,8 @@ final class LedPartition {
     }
 
     void load() {
-        var deadLetters = new DeadLetterQueue(node.deadLetters(), stored::isCurrent, node.thread(), this::useUntil);
+        var deadLetters =
+                new DeadLetterQueue(node.deadLetters(), group, name, stored::isCurrent, node.thread(), this::useUntil);
         useUntil(stored.load()
                 .thenRunAsync(
                         () -> locks = new RecordLocks(

@@ -1,6 +1,7 @@
 package io.takhin.daemon.kafka.txn;
 
 import io.takhin.daemon.kafka.coordinator.StateLogs.Writer;
+import io.takhin.daemon.retry.Retry;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Completes decided transactions: writes a marker to each of their partitions, retrying until it succeeds, and then the
@@ -96,16 +98,17 @@ final class TxnCompleter implements AutoCloseable {
                 txn.state() == TransactionState.PREPARE_COMMIT ? TransactionResult.COMMIT : TransactionResult.ABORT,
                 decision.leaderEpoch(),
                 txn.version().featureLevel());
+        var retry = new Retry("complete a transaction");
         var all = txn.partitions().stream()
                 .map(partition -> {
                     var written = new CompletableFuture<Void>();
-                    write(writer, decision, partition, marker, written);
+                    write(writer, decision, partition, marker, retry, written);
                     return written;
                 })
                 .toArray(CompletableFuture[]::new);
         var _ = CompletableFuture.allOf(all).whenComplete((_, lost) -> {
             if (lost == null) {
-                complete(decision);
+                complete(decision, retry);
             } else {
                 abandon(decision);
             }
@@ -127,6 +130,7 @@ final class TxnCompleter implements AutoCloseable {
             Decision decision,
             TopicPartition partition,
             TxnMarker marker,
+            Retry retry,
             CompletableFuture<Void> written) {
         // Turns exceptions of write() into failures, which are retried.
         var answer = CompletableFuture.completedFuture(marker).thenCompose(_ -> writer.write(partition, marker));
@@ -135,29 +139,23 @@ final class TxnCompleter implements AutoCloseable {
                 written.complete(null);
                 return;
             }
-            LOG.atDebug()
-                    .addKeyValue("topic", partition.topic())
-                    .addKeyValue("partition", partition.partition())
-                    .addKeyValue("producerId", marker.producer().producerId())
-                    .addKeyValue("errorCode", error)
-                    .setCause(failure)
-                    .log("Could not write a transaction marker; will retry");
-            boolean scheduled = retryLater(decision, () -> write(writer, decision, partition, marker, written));
-            if (!scheduled) {
+            var cause = failure != null ? failure : error.exception("the marker for " + partition + ": " + error);
+            if (!retryLater(decision, retry, cause, () -> write(writer, decision, partition, marker, retry, written))) {
                 written.cancel(false);
             }
         });
     }
 
-    private void complete(Decision decision) {
+    private void complete(Decision decision, Retry retry) {
         var _ = completion.apply(decision.shard(), decision.txn()).whenComplete((_, failure) -> {
-            if (failure != null && retryLater(decision, () -> complete(decision))) {
+            if (failure != null && retryLater(decision, retry, failure, () -> complete(decision, retry))) {
                 return;
             }
             if (failure != null) {
                 abandon(decision);
                 return;
             }
+            retry.succeeded();
             inProgress.remove(decision);
             var waiter = waiting.remove(decision.txn().id());
             if (waiter != null) {
@@ -167,12 +165,15 @@ final class TxnCompleter implements AutoCloseable {
     }
 
     /** Schedules another attempt; false if this node no longer leads the shard in the same epoch. */
-    private boolean retryLater(Decision decision, Runnable attempt) {
+    private boolean retryLater(Decision decision, Retry retry, Throwable cause, Runnable attempt) {
         if (!epochs.apply(decision.shard()).equals(Optional.of(decision.leaderEpoch()))) {
             return false;
         }
+        // Every change of a leader fails some attempts.
+        retry.failed(cause, Level.DEBUG);
+        retry.delayAtLeast(settings.markerRetry());
         try {
-            var _ = retries.schedule(attempt, settings.markerRetry().toMillis(), TimeUnit.MILLISECONDS);
+            var _ = retries.schedule(attempt, retry.remaining().toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (RejectedExecutionException e) {
             LOG.atTrace().setCause(e).log("The next leader will write a transaction marker");

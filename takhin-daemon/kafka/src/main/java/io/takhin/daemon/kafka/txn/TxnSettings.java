@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param idExpirationCheckInterval how often to check for unused ids
  * @param appendTimeout timeout for writing a change of a transaction
  * @param concurrentWait how long a request waits for the previous transaction to complete
- * @param markerRetry delay before retrying to write a marker
+ * @param markerRetry shortest delay before retrying to write a marker
  * @param threads number of threads of the coordinator
  */
 public record TxnSettings(

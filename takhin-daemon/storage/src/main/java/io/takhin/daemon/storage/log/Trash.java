@@ -4,6 +4,7 @@ import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.port.log.RemovalRule;
+import io.takhin.daemon.retry.Retries;
 import io.takhin.daemon.storage.log.TrashName.Kind;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -46,6 +47,7 @@ public final class Trash {
 
     private final Path directory;
     private final Time time;
+    private final Retries<Path> retries;
     private final AtomicLong count = new AtomicLong();
     private final Map<Path, Entry> entries = new ConcurrentHashMap<>();
 
@@ -58,6 +60,7 @@ public final class Trash {
     public Trash(Path logs, Time time) {
         this.directory = logs.resolve(".trash");
         this.time = time;
+        this.retries = new Retries<>(entry -> "delete or rename " + entry, time::nanoseconds);
     }
 
     /** Takes over the entries that the previous process has left. */
@@ -257,8 +260,8 @@ public final class Trash {
     }
 
     private void delete(Path entry) throws IOException {
-        entries.remove(entry);
         DurableFiles.deleteTree(entry);
+        entries.remove(entry);
     }
 
     /** The directories with records of each partition. */
@@ -284,18 +287,11 @@ public final class Trash {
                 case COPY, STRAY -> rule.of(entry.partition);
                 case ORPHAN -> RecoveryNeed.ORPHANED;
             };
-            try {
-                if (need == RecoveryNeed.SPARE && time.nanoseconds() - entry.dueNanos >= 0) {
-                    delete(path);
-                } else if (need == RecoveryNeed.KEPT && entry.kind == Kind.COPY) {
-                    beginDay(path, LAST_COPY);
-                }
-            } catch (IOException e) {
-                entries.remove(path);
-                LOG.atWarn()
-                        .addKeyValue("path", path)
-                        .setCause(e)
-                        .log("Could not delete or rename an entry of the trash; will retry after the next start");
+            if (need == RecoveryNeed.SPARE && time.nanoseconds() - entry.dueNanos >= 0) {
+                retries.runIfDue(path, () -> delete(path));
+            } else if (need == RecoveryNeed.KEPT && entry.kind == Kind.COPY) {
+                // An operator may have removed the entry.
+                retries.runIfDue(path, Files.notExists(path) ? () -> delete(path) : () -> beginDay(path, LAST_COPY));
             }
         });
     }

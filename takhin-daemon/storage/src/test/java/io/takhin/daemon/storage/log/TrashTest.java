@@ -9,6 +9,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.replica.RecoveryNeed;
 import io.takhin.daemon.storage.ManualTime;
+import io.takhin.daemon.storage.disk.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,25 @@ class TrashTest {
         assertEquals(1, entriesAfter(Duration.ofDays(2), RecoveryNeed.MAY_BE_LAST_COPY));
         assertEquals(Set.of(PARTITION), trash.copies().keySet());
         assertEquals(0, entriesAfter(Duration.ZERO, RecoveryNeed.SPARE));
+    }
+
+    @Test
+    void repeatsARenameThatHasFailed() throws IOException {
+        var disk = new MemoryDisk();
+        trash = new Trash(Files.createDirectories(disk.getPath("/logs")), time);
+        trash.takeLog(PARTITION, Files.createDirectory(disk.getPath("/logs/t-3")), RecoveryNeed.SPARE, 0);
+        trash.follow(_ -> RecoveryNeed.KEPT);
+        var before = trash.copies();
+
+        disk.fillAfter(0);
+        trash.deleteDue();
+        assertEquals(before, trash.copies());
+        disk.resume();
+        trash.deleteDue();
+
+        assertEquals(
+                TrashName.Kind.STRAY,
+                TrashName.parse(trash.copies().get(PARTITION).getFirst()).kind());
     }
 
     @Test
