@@ -13,7 +13,6 @@ import io.takhin.daemon.admin.ProbeServer;
 import io.takhin.daemon.app.certificate.PresentedCertificates;
 import io.takhin.daemon.app.directory.DataDirectory;
 import io.takhin.daemon.app.directory.LogsStamp;
-import io.takhin.daemon.app.directory.LogsVolume;
 import io.takhin.daemon.app.directory.StateFiles;
 import io.takhin.daemon.app.health.DefaultsMismatch;
 import io.takhin.daemon.app.health.NodeFaults;
@@ -210,8 +209,7 @@ final class Daemon implements AutoCloseable {
         try {
             UnfinishedRestore.requireNone(directory.path());
             StateFiles.require(directory.path());
-            new LogsVolume(directory.path()).require();
-            new LogsStamp(directory.path()).require();
+            new LogsStamp(directory.path()).requireNewest();
             StateFiles.repair(directory.path());
             var daemon = new Daemon(configuration, version, log, directory);
             daemon.stamp.start();

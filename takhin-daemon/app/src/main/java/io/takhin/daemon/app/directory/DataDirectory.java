@@ -59,10 +59,11 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Checks the {@link DirectoryFormat} and locks the directory; creates it if it is missing.
+     * Checks the {@link DirectoryFormat} and the {@link LogsVolume}, and locks the directory; creates it if it is
+     * missing.
      *
-     * @throws TakhinException with REFUSED if it has another format, with CONFLICT if another process has locked it,
-     *     with STORAGE if it can't be used
+     * @throws TakhinException with REFUSED if it has another format or the volume of its logs is missing or not its
+     *     own, with CONFLICT if another process has locked it, with STORAGE if it can't be used
      */
     public static DataDirectory take(Path path) {
         return take(path, true);
@@ -106,6 +107,7 @@ public final class DataDirectory implements AutoCloseable {
             channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)), 0);
             if (versioned) {
                 DirectoryFormat.mark(path);
+                new LogsVolume(path).require();
             }
             var directory = new DataDirectory(path, channel, lock);
             directory.lockRaftLog();
@@ -141,7 +143,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static boolean isPermanent(Path entry) {
         var name = fileOf(entry);
-        return Set.of(LOCK, DirectoryFormat.FILE, "lost+found").contains(name)
+        return Set.of(LOCK, DirectoryFormat.FILE, LogsVolume.FILE, "lost+found").contains(name)
                 || FoundingPermit.FILES.contains(name)
                 || KeptFiles.isKept(name);
     }
@@ -243,9 +245,7 @@ public final class DataDirectory implements AutoCloseable {
             // A node starts even if that disk is full or read-only, and then reports its replicas as offline.
             if (e.error().code() == ErrorCode.CONFLICT) {
                 close();
-                throw e.withHint(
-                        "a copy of a data directory links to the same partition logs; copy those too, or stop that"
-                                + " process");
+                throw e.withHint("a copy of a data directory links to the same partition logs; copy those too");
             }
         }
     }

@@ -88,7 +88,6 @@ record DirectoryConversion(Configuration configuration, Path data, Consumer<Step
      */
     Converted run(String wanted, String address) throws IOException {
         DurableFiles.deleteTree(data.resolve("snapshots"));
-        new LogsVolume(data).require();
         RaftVolume.clear(data);
         RaftVolume.link(data, configuration.raft().dir());
         var image = image(StandaloneFiles.commands(data), wanted);

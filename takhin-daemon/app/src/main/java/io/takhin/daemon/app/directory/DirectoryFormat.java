@@ -35,11 +35,13 @@ public final class DirectoryFormat {
     private DirectoryFormat() {}
 
     /**
-     * Checks that a directory has no data in another format. Writes nothing, and needs no lock.
+     * Checks that a directory has no data in another format, and no logs of another directory. Writes nothing, and
+     * needs no lock.
      *
-     * @throws TakhinException with REFUSED if the directory has data in another format
+     * @throws TakhinException with REFUSED if it has
      */
     static void require(Path directory) throws IOException {
+        new LogsStamp(directory).requireOwner();
         // Looks for data before reading the version, because another process may be writing the version and then the
         // first data.
         var data = data(directory);

@@ -10,22 +10,25 @@ import io.takhin.daemon.retry.Retry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that the data directory was restored to an earlier time while the volume of the partition logs was not. A
- * start would then cut the logs back to the snapshots, and no Raft log would repeat the records.
+ * Ties a data directory to the volume of its partition logs: the volume is changed only through the data directory that
+ * has last used it, in its newest state. The link to the volume can't show that, because copies of the directory have
+ * the same link, and disks can be exchanged.
  *
- * <p>A node whose logs are elsewhere writes a growing time at its start and once a minute, first to the data directory
- * and then to the volume. So the volume's time is never the later one. The caller has locked the data directory.
+ * <p>A node whose logs are elsewhere writes a stamp at its start and once a minute, first to the data directory and
+ * then to the volume. So the volume's time is never the later one. A missing or unreadable stamp shows nothing.
  */
 public final class LogsStamp implements AutoCloseable {
 
@@ -41,6 +44,14 @@ public final class LogsStamp implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("takhin-logs-stamp").factory());
 
+    /**
+     * The content of a stamp, one line for each component.
+     *
+     * @param pair a random id that the data directory keeps until its stamp is deleted
+     * @param directory the real path of the data directory
+     */
+    private record Stamp(Instant time, String pair, Path directory) {}
+
     public LogsStamp(Path data) {
         this.data = data;
         this.own = data.resolve(FILE);
@@ -48,24 +59,54 @@ public final class LogsStamp implements AutoCloseable {
     }
 
     /**
-     * Compares the stamps. A missing or unreadable stamp shows nothing.
+     * Checks that the volume belongs to this data directory. Writes nothing, and needs no lock.
+     *
+     * @throws TakhinException with REFUSED if another data directory has last used it
+     */
+    void requireOwner() throws IOException {
+        var found = read(volume).orElse(null);
+        if (found == null) {
+            return;
+        }
+        var logs = NodeVolumes.logs(data).toRealPath();
+        var problem = "the partition logs in " + logs + " belong to the data directory " + found.directory;
+        if (read(own).filter(stamp -> !stamp.pair.equals(found.pair)).isPresent()) {
+            throw TakhinException.of(ErrorCode.REFUSED, problem + " of another node")
+                    .withHint("mount this node's own disk, or an empty one if that is lost");
+        }
+        var otherLink = NodeVolumes.logs(found.directory);
+        if (Files.isDirectory(otherLink)
+                && Files.isSameFile(otherLink, logs)
+                && !Files.isSameFile(found.directory, data)) {
+            throw TakhinException.of(ErrorCode.REFUSED, problem + ", and " + data + " only links to them")
+                    .withHint("give this directory logs of its own, or delete it. If it replaces the other"
+                            + " directory, stop that node and delete or rename its directory");
+        }
+    }
+
+    /**
+     * Checks that the data directory was not restored to an earlier time while the volume was not. A start would then
+     * cut the logs back to the snapshots, and no Raft log would repeat the records.
      *
      * @throws TakhinException with REFUSED if the logs of a cluster node are newer; nothing is changed then
      */
-    public void require() throws IOException {
-        var ownTime = read(own);
-        var volumeTime = read(volume);
+    public void requireNewest() throws IOException {
+        var ownTime = read(own).map(Stamp::time);
+        var volumeTime = read(volume).map(Stamp::time);
         // A standalone node cuts no log, and reports the records of topics that it does not know.
         if (ownTime.isPresent()
                 && volumeTime.filter(time -> time.isAfter(ownTime.get())).isPresent()
                 && NodeIdentity.of(data).isPresent()) {
+            // A copy of the link would not keep the records.
+            var logs = NodeVolumes.logs(data).toRealPath();
             throw TakhinException.of(
                             ErrorCode.REFUSED,
-                            "the partition logs in " + NodeVolumes.logs(data) + " are from " + volumeTime.get()
+                            "the partition logs in " + logs + " are from " + volumeTime.get()
                                     + ", but the rest of the data directory is from " + ownTime.get())
                     .withHint("start from the newest data directory. Without one, "
                             + (NodeFiles.isOnlyNode(data)
-                                    ? "copy the logs for takhin node restore-topic, and then delete " + own
+                                    ? "keep the records for takhin node restore-topic with cp -a " + logs
+                                            + " DIRECTORY, and then delete " + own
                                             + ": the node starts and erases the later records"
                                     : "run takhin node reset --force --data-dir " + data
                                             + ", which keeps the logs aside for takhin node restore-topic"));
@@ -85,21 +126,27 @@ public final class LogsStamp implements AutoCloseable {
     /** Writes the next stamp, which is later than the last one even if the clock was set back. */
     private void advance() throws IOException {
         var now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        var next =
-                read(own).map(last -> last.plusSeconds(1)).filter(now::isBefore).orElse(now);
-        var content = (next + "\n").getBytes(StandardCharsets.US_ASCII);
+        var last = read(own);
+        var time = last.map(stamp -> stamp.time.plusSeconds(1))
+                .filter(now::isBefore)
+                .orElse(now);
+        var pair = last.map(Stamp::pair).orElseGet(() -> UUID.randomUUID().toString());
+        var content = (time + "\n" + pair + "\n" + data.toRealPath() + "\n").getBytes(StandardCharsets.UTF_8);
         // The volume's stamp is deleted first if this directory has none, so that a crash can't leave it ahead.
-        if (read(own).isEmpty()) {
+        if (last.isEmpty()) {
             DurableFiles.delete(volume);
         }
         DurableFiles.replace(own, content);
         DurableFiles.replace(volume, content);
     }
 
-    private static Optional<Instant> read(Path file) {
+    private static Optional<Stamp> read(Path file) {
         try {
-            return Optional.of(Instant.parse(Files.readString(file).strip()));
-        } catch (IOException | DateTimeParseException e) {
+            var lines = Files.readAllLines(file);
+            return lines.size() == 3
+                    ? Optional.of(new Stamp(Instant.parse(lines.get(0)), lines.get(1), Path.of(lines.get(2))))
+                    : Optional.empty();
+        } catch (IOException | DateTimeParseException | InvalidPathException e) {
             return Optional.empty();
         }
     }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 /**
  * The partition logs on a file system of their own, which is mounted at {@code logs} or linked from there. Lost logs
  * are copied from other nodes, so a node whose volume is not mounted would fill the disk beneath it. The file
- * {@value #FILE} therefore records the mount point. The caller has locked the data directory.
+ * {@value #FILE} therefore records the mount point, also over a reset. The caller has locked the data directory.
  */
 public record LogsVolume(Path data, MountPoints mounts) {
 
@@ -44,7 +44,7 @@ public record LogsVolume(Path data, MountPoints mounts) {
      *
      * @throws TakhinException with REFUSED if it is missing; nothing is changed then
      */
-    public void require() throws IOException {
+    void require() throws IOException {
         var logs = NodeVolumes.logs(data);
         var file = file();
         if (Files.isSymbolicLink(logs) && !Files.isDirectory(logs)) {
@@ -69,7 +69,7 @@ public record LogsVolume(Path data, MountPoints mounts) {
     /**
      * Returns the node's free space, whose every reading first checks that the volume is still mounted. If it is not,
      * no space is free, so that no copy starts, and {@code missing} is called once with the refusal of a start. Callers
-     * must have called {@link #require}.
+     * must have taken the {@link DataDirectory}.
      */
     public FreeSpace guard(FreeSpace space, Consumer<TakhinException> missing) throws IOException {
         var logs = NodeVolumes.logs(data);

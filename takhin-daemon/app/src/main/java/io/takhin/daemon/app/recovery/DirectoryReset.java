@@ -37,7 +37,6 @@ public final class DirectoryReset {
     /** The names of a node's files in its directory. */
     private static final Set<String> OWN = Set.of(
             "logs",
-            LogsVolume.FILE,
             LogsStamp.FILE,
             "meta",
             "raft",
@@ -53,7 +52,6 @@ public final class DirectoryReset {
             "admin.sock");
 
     private static final Set<String> BEFORE_JOINING = Set.of(
-            LogsVolume.FILE,
             LogsStamp.FILE,
             "tls",
             NodeCertificates.REQUIRED,
@@ -108,7 +106,7 @@ public final class DirectoryReset {
                                 + " has its id, add --force, which moves the files aside");
             }
             // An old copy of a directory links to the logs that its node has used since.
-            new LogsStamp(path).require();
+            new LogsStamp(path).requireNewest();
             if (hasRecords(path) && RemovedMark.mayBeLastCopy(path)) {
                 requireOtherCopy(directory.path());
             }

@@ -10,6 +10,7 @@ import io.takhin.common.config.ConfigSources;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.daemon.app.DaemonStart;
+import io.takhin.daemon.app.recovery.DirectoryReset;
 import io.takhin.daemon.file.FreeSpaceGuard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,19 +115,19 @@ class LogsVolumeTest {
     }
 
     @Test
-    void aNodeNeitherStartsNorIsConvertedWithoutItsVolume() throws IOException {
+    void noCommandUsesADirectoryWithoutItsVolume() throws IOException {
         // Given
         var flags =
                 Map.of("--id", "1", "--data-dir", data.toString(), "--admin", "127.0.0.1:0", "--kafka", "127.0.0.1:0");
         var configuration = ConfigLoader.load(new ConfigSources(null, false, flags, Map.of()))
                 .configuration();
-        var conversion = new DirectoryConversion(configuration, data, _ -> {});
         new LogsVolume(data).file().write(new LogsVolume.Content("/mnt/logs"));
 
         // When
         var refusals = List.of(
                 assertThrows(TakhinException.class, () -> DaemonStart.attempt(configuration), "start"),
-                assertThrows(TakhinException.class, () -> conversion.run("", "127.0.0.1:7001"), "conversion"));
+                assertThrows(TakhinException.class, () -> DataDirectory.take(data), "any command"),
+                assertThrows(TakhinException.class, () -> DirectoryReset.reset(data, true, false), "reset"));
 
         // Then
         for (var refusal : refusals) {
