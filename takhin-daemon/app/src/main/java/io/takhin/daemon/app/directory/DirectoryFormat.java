@@ -38,7 +38,7 @@ public final class DirectoryFormat {
      * Checks that a directory has no data in another format, and no logs of another directory. Writes nothing, and
      * needs no lock.
      *
-     * @throws TakhinException with REFUSED if it has
+     * @throws TakhinException with REFUSED if the directory has such data or such logs
      */
     static void require(Path directory) throws IOException {
         new LogsStamp(directory).requireOwner();

@@ -115,6 +115,20 @@ class LogsVolumeTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
+    void anyCommandThatLocksTheDirectoryRecordsTheVolume() throws IOException {
+        // Given
+        DirectoryFormat.mark(data);
+        Files.createSymbolicLink(data.resolve("logs"), Path.of("/proc/self/ns"));
+
+        // When
+        DataDirectory.take(data).close();
+
+        // Then
+        assertEquals("/proc", new LogsVolume(data).file().read().orElseThrow().mountPoint());
+    }
+
+    @Test
     void noCommandUsesADirectoryWithoutItsVolume() throws IOException {
         // Given
         var flags =
