@@ -265,7 +265,7 @@ public final class Backup implements AutoCloseable {
                 // records.
                 pauseAppends(null, RESTORE_POINT_TIMEOUT.toMillis());
             }
-            var reason = "before stopping node " + backend.cluster().nodeId();
+            var reason = "before stopping node " + backend.nodeId();
             awaitRestorePoint(BackupRequest.Flush.ofAllTopics(reason, RESTORE_POINT_TIMEOUT.toMillis()));
             if (needed) {
                 // The pause only has to last until this node has stopped. It is shortened because the node may be back

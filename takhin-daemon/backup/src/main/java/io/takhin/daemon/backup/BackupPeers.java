@@ -35,7 +35,7 @@ record BackupPeers(Backend backend, Handler handler) {
 
     /** Sends a request to a node, which may be this one. */
     <R extends Record> CompletableFuture<R> call(int node, BackupRequest request, Class<R> reply) {
-        return node == backend.cluster().nodeId()
+        return node == backend.nodeId()
                 ? handler.answer(request).thenApply(reply::cast)
                 : backend.peers()
                         .call(node, PeerLink.Adapter.BACKUP, ByteBuffer.wrap(RecordJson.toBytes(request)))

@@ -324,7 +324,7 @@ final class ContinuousBackup implements AutoCloseable {
                         point.partitions().keySet().stream().map(id -> new BackupRequest.End(id, point.stableEnd(id))))
                 .toList();
         return new BackupRequest.Progress(
-                current.progress(backend.cluster().nodeId()),
+                current.progress(backend.nodeId()),
                 current.copy(),
                 ends,
                 options.retention().toMillis());
@@ -355,7 +355,7 @@ final class ContinuousBackup implements AutoCloseable {
         var current = session;
         var last = reported;
         return current != null
-                ? current.progress(backend.cluster().nodeId())
+                ? current.progress(backend.nodeId())
                 : last.progress.after(TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - last.nanos));
     }
 

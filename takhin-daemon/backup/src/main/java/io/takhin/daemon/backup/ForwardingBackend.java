@@ -219,6 +219,11 @@ abstract class ForwardingBackend implements Backend {
     }
 
     @Override
+    public int nodeId() {
+        return backend.nodeId();
+    }
+
+    @Override
     public CompletableFuture<Void> confirmMembers() {
         return backend.confirmMembers();
     }

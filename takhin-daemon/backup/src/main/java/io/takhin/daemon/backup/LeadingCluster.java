@@ -103,7 +103,7 @@ final class LeadingCluster implements BackupSession.Cluster {
 
     @Override
     public Upload.Result upload(BackupStore store, Upload upload) throws IOException {
-        int self = backend.cluster().nodeId();
+        int self = backend.nodeId();
         int leader = ClusterOffsets.leader(backend, upload.partition()).orElse(self);
         if (leader != self && System.nanoTime() - node(leader).bypassedUntilNanos >= 0) {
             try {
@@ -125,7 +125,7 @@ final class LeadingCluster implements BackupSession.Cluster {
 
     @Override
     public Upload.Result uploadHere(BackupStore store, Upload upload) throws IOException {
-        return limited(node(backend.cluster().nodeId()), () -> local.logs().upload(store, upload));
+        return limited(node(backend.nodeId()), () -> local.logs().upload(store, upload));
     }
 
     private Node node(int id) {

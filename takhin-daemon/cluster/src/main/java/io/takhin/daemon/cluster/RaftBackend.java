@@ -385,6 +385,11 @@ public final class RaftBackend implements Backend {
     }
 
     @Override
+    public int nodeId() {
+        return status.options().nodeId();
+    }
+
+    @Override
     public Subscription onCluster(Runnable listener) {
         return groups.signals().onCluster(listener);
     }

@@ -30,8 +30,16 @@ public interface ClusterState {
     /** Calls {@code listener} with each new image, in order, on a thread of the backend; it must not block. */
     Subscription onMetadata(Consumer<MetadataImage> listener);
 
-    /** The nodes, the metadata leader, and whether this node is ready; does not block. */
+    /**
+     * The nodes, the metadata leader, and whether this node is ready. Does not block, but collects all problems of the
+     * cluster, which costs more than a small request.
+     */
     ClusterView cluster();
+
+    /** The id of this node. Fast enough to be called for each request. */
+    default int nodeId() {
+        return cluster().nodeId();
+    }
 
     /**
      * Requests the status of the other nodes. Completes within a few seconds, when {@link #cluster} no longer reports a

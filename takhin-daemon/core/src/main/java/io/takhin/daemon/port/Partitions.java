@@ -85,7 +85,7 @@ public interface Partitions extends ClusterState {
                 : Outcome.reject(
                         Rejection.Reason.NOT_READY,
                         "the replica of " + metadata().nameOf(partition) + " on node "
-                                + cluster().nodeId() + " starts at offset " + status.startOffset() + " instead of "
+                                + nodeId() + " starts at offset " + status.startOffset() + " instead of "
                                 + start);
     }
 
@@ -119,8 +119,8 @@ public interface Partitions extends ClusterState {
     /** Whether this node leads a partition. Does not block, and is fast enough to be called before each read. */
     default Outcome<PartitionLeader> leader(PartitionId partition) {
         return status(partition)
-                .map(status -> new PartitionLeader(
-                        status.leader().equals(OptionalInt.of(cluster().nodeId())), status.leaderEpoch()));
+                .map(status ->
+                        new PartitionLeader(status.leader().equals(OptionalInt.of(nodeId())), status.leaderEpoch()));
     }
 
     /**

@@ -48,7 +48,7 @@ record MirrorNodes(Backend backend, Function<MirrorRequest, CompletableFuture<Re
 
     /** Sends a request to a node, which may be this one. */
     <R extends Record> CompletableFuture<R> call(int node, MirrorRequest request, Class<R> reply) {
-        return node == backend.cluster().nodeId()
+        return node == backend.nodeId()
                 ? local.apply(request).thenApply(reply::cast)
                 : backend.peers()
                         .call(node, PeerLink.Adapter.MIRROR, ByteBuffer.wrap(RecordJson.toBytes(request)))

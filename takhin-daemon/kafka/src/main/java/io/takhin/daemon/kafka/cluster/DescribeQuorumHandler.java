@@ -53,9 +53,7 @@ public record DescribeQuorumHandler(ClusterState backend, NodeRequests nodes) {
         }
         int leader = backend.cluster().controllerId().orElse(MetadataResponse.NO_LEADER_ID);
         boolean forwarded = context.principal().getPrincipalType().equals(NodeRequests.PRINCIPAL_TYPE);
-        if (leader == MetadataResponse.NO_LEADER_ID
-                || leader == backend.cluster().nodeId()
-                || forwarded) {
+        if (leader == MetadataResponse.NO_LEADER_ID || leader == backend.nodeId() || forwarded) {
             return Reply.now(describe(request));
         }
         return nodes.call(leader, request)

@@ -68,7 +68,7 @@ public final class BrokerConfigs implements ResourceConfigs {
     }
 
     private Optional<Rejection> notThisNode(String resource) {
-        int id = backend.cluster().nodeId();
+        int id = backend.nodeId();
         return resource.equals(String.valueOf(id))
                 ? Optional.empty()
                 : Optional.of(new Rejection(
@@ -81,7 +81,7 @@ public final class BrokerConfigs implements ResourceConfigs {
         for (var entry : topics.effective(Map.of())) {
             all.put(TopicConfigs.serverName(entry.name()), defaultOfTopics(entry));
         }
-        var ofNode = control.configsOf(String.valueOf(backend.cluster().nodeId()));
+        var ofNode = control.configsOf(String.valueOf(backend.nodeId()));
         var ofCluster = control.configsOf(ClusterControl.ALL_NODES);
         own.forEach((name, value) -> {
             var synonyms = new ArrayList<DescribedConfig.Synonym>();

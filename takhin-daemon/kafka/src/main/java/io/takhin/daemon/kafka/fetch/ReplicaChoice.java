@@ -29,7 +29,7 @@ record ReplicaChoice(Partitions backend, boolean leaderOnly, int self, List<Inte
                 .filter(node -> !rack.isEmpty() && rack.equals(node.rack()))
                 .map(Node::id)
                 .toList();
-        return new ReplicaChoice(backend, false, backend.cluster().nodeId(), sameRack);
+        return new ReplicaChoice(backend, false, backend.nodeId(), sameRack);
     }
 
     /**

@@ -168,7 +168,7 @@ public final class ConsumerGroupCoordination implements AutoCloseable {
             PartitionMetadataClient endOffsets) {
         var loader = new StateLoader<>(
                 backend, records, logs, loads, new GroupCoordinatorRecordSerde(), "takhin-group-load-", 2);
-        return new GroupCoordinatorService.Builder(backend.cluster().nodeId(), settings.coordinator())
+        return new GroupCoordinatorService.Builder(backend.nodeId(), settings.coordinator())
                 .withWriter(logs)
                 .withLoader(new MissedDeletions<>(loader, backend, new ConsumedTopics(), this::runtime))
                 .withTime(MajorityTime.orLater(backend))

@@ -52,7 +52,7 @@ public record CoordinatedConsumerGroups(Partitions backend, CoordinatorTopic top
 
     @Override
     public CompletableFuture<Outcome<List<Group>>> coordinatedHere(Duration timeout) {
-        return withRetries(timeout, () -> listOf(backend.cluster().nodeId(), ConsumerGroupAdminRequests.list()));
+        return withRetries(timeout, () -> listOf(backend.nodeId(), ConsumerGroupAdminRequests.list()));
     }
 
     @Override

@@ -58,7 +58,7 @@ public final class NodeRequests {
      * been handled nevertheless.
      */
     public CompletableFuture<AbstractResponse> call(int node, AbstractRequest request) {
-        int self = backend.cluster().nodeId();
+        int self = backend.nodeId();
         var header = new RequestHeader(request.apiKey(), request.version(), "takhin-node-" + self, 0);
         if (node == self) {
             return handle(header, request);

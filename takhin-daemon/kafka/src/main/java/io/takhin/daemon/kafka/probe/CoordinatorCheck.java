@@ -121,8 +121,7 @@ public record CoordinatorCheck(
     private AbstractResponse send(CoordinatorTopic topic, AbstractRequest request)
             throws ProbeException, InterruptedException {
         return ProbeCheck.await(
-                "a request to the coordinator of " + topic.name(),
-                nodes.call(backend.cluster().nodeId(), request));
+                "a request to the coordinator of " + topic.name(), nodes.call(backend.nodeId(), request));
     }
 
     private static void check(CoordinatorTopic topic, String key, short errorCode) throws ProbeException {

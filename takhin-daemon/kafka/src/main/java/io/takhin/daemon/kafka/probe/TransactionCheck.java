@@ -116,7 +116,7 @@ public final class TransactionCheck implements ProbeCheck.Action {
     private List<PartitionId> stuckPartitions() {
         var before = blocked;
         var now = new LinkedHashMap<PartitionId, Long>();
-        var self = OptionalInt.of(backend.cluster().nodeId());
+        var self = OptionalInt.of(backend.nodeId());
         var image = backend.metadata();
         boolean scans = PartitionScans.mayRepeat(image.partitionCount(), System.nanoTime() - scannedNanos);
         scannedNanos = scans ? System.nanoTime() : scannedNanos;

@@ -269,8 +269,7 @@ public final class ShareCoordination implements AutoCloseable {
         public void created(int partitions) {
             if (running == null) {
                 var config = config();
-                var log = new LogContext(
-                        "[share groups of node " + backend.cluster().nodeId() + "] ");
+                var log = new LogContext("[share groups of node " + backend.nodeId() + "] ");
                 var timer = new CoordinatorTimer(THREADS);
                 var metrics = new ShareCoordinatorMetrics();
                 var runtime = runtime(config, log)

@@ -45,7 +45,7 @@ public record RoutedMarkers(Partitions backend, TxnMarkers local, Remote remote)
         if (leader.isEmpty()) {
             return CompletableFuture.completedFuture(Errors.LEADER_NOT_AVAILABLE);
         }
-        var written = leader.getAsInt() == backend.cluster().nodeId()
+        var written = leader.getAsInt() == backend.nodeId()
                 ? local.write(partition, marker)
                 : LeaderReply.unlessReplaced(
                         remote.write(leader.getAsInt(), partition, marker),

@@ -41,7 +41,7 @@ public record RoutedParticipation(Partitions backend, TxnCoordinator local, Node
         if (leader.isEmpty()) {
             return CompletableFuture.completedFuture(Errors.COORDINATOR_NOT_AVAILABLE);
         }
-        return leader.getAsInt() == backend.cluster().nodeId()
+        return leader.getAsInt() == backend.nodeId()
                 ? queryLocal(partition, id, writer, adds)
                 : LeaderReply.unlessReplaced(
                         queryRemote(leader.getAsInt(), partition, id, writer, adds),

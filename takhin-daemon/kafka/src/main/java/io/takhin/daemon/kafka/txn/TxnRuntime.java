@@ -106,7 +106,7 @@ final class TxnRuntime implements LeadershipWatcher.Shards {
     private CoordinatorRuntime<TxnShard, CoordinatorRecord> runtime(
             Backend backend, RecordBatches records, TxnSettings settings, StateLogs logs, PartitionLoads loads) {
         var serde = new TransactionCoordinatorRecordSerde();
-        var log = new LogContext("[transactions of node " + backend.cluster().nodeId() + "] ");
+        var log = new LogContext("[transactions of node " + backend.nodeId() + "] ");
         var metrics = new CoordinatorRuntimeMetricsImpl(new Metrics(), "transaction-coordinator-metrics", false);
         var loader = new StateLoader<>(backend, records, logs, loads, serde, THREADS + "load-", 2);
         return CoordinatorRuntimes.<TxnShard>builder(THREADS, logs, loader, serde)

@@ -76,6 +76,7 @@ class FetchHandlerTest {
                 new Class<?>[] {Backend.class},
                 (_, method, _) -> switch (method.getName()) {
                     case "metadata" -> metadata;
+                    case "nodeId" -> 1;
                     case "cluster" -> new ClusterView("c", 1, OptionalInt.of(1), List.of(), true, "");
                     case "leader" -> Outcome.done(new PartitionLeader(true, 1));
                     case "read" ->

@@ -72,6 +72,7 @@ class FollowerFetchTest {
                 new Class<?>[] {Backend.class},
                 (_, method, arguments) -> switch (method.getName()) {
                     case "metadata" -> metadata;
+                    case "nodeId" -> 1;
                     case "cluster" -> new ClusterView("c", 1, OptionalInt.of(1), List.of(), true, "");
                     case "leader" -> Outcome.done(new PartitionLeader(leads, EPOCH));
                     case "status" ->
