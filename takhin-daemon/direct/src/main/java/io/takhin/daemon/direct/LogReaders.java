@@ -52,6 +52,10 @@ final class LogReaders {
      */
     CompletableFuture<Outcome<ReadResult>> read(DirectPartition partition, ReadRequest request) {
         ReadOperation<ReadResult> operation = () -> partition.log().read(request);
+        var known = partition.log().readAtOnce(request);
+        if (known.isPresent()) {
+            return CompletableFuture.completedFuture(known.get());
+        }
         if (request.offset() >= partition.log().highWatermark()) {
             var answer = new CompletableFuture<Outcome<ReadResult>>();
             run(partition, operation, answer);

@@ -33,6 +33,7 @@ import io.takhin.daemon.storage.log.Log;
 import io.takhin.daemon.storage.log.LogFiles;
 import io.takhin.daemon.storage.log.LogOpener;
 import io.takhin.daemon.storage.log.ManifestFile;
+import io.takhin.daemon.storage.log.RecentReads;
 import io.takhin.daemon.storage.log.SharedSyncs;
 import io.takhin.daemon.storage.log.Trash;
 import io.takhin.daemon.storage.segment.SegmentName;
@@ -52,6 +53,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -82,6 +84,7 @@ public final class DiskLogStore implements ReplicaStore {
     private static final Logger LOG = LoggerFactory.getLogger(DiskLogStore.class);
 
     private static final int BACKGROUND_THREADS = 3;
+    private static final int READ_AHEAD_QUEUED_MAX = 256;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final Map<PartitionId, LogSlot> logs = new ConcurrentHashMap<>();
@@ -93,6 +96,7 @@ public final class DiskLogStore implements ReplicaStore {
     private @Nullable Map<PartitionId, Path> leftovers;
 
     private final ScheduledExecutorService background;
+    private final ThreadPoolExecutor readAhead = readAheadThreads();
     private final SharedSyncs sync;
     private final StoreParts parts;
     private final LogDirectories directories;
@@ -148,12 +152,28 @@ public final class DiskLogStore implements ReplicaStore {
                 trash,
                 new DamageReports(),
                 new LogHasher(options.decompressedBytesMax(), options.cleanerBufferBytes()),
+                new RecentReads(readAhead, time::nanoseconds),
                 () -> keepsTails,
                 time);
         this.directories = new LogDirectories(parts);
         this.compactor = new Compactor(options, time);
         this.maintenance = new LogMaintenance(parts, logs.values(), compactor);
         rules.follow(() -> logs.values().forEach(LogSlot::reconfigure));
+    }
+
+    /** The threads start on demand. A reader verifies a range itself if its task is discarded or still queued. */
+    private static ThreadPoolExecutor readAheadThreads() {
+        int count = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 32);
+        var threads = new ThreadPoolExecutor(
+                count,
+                count,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(READ_AHEAD_QUEUED_MAX),
+                Thread.ofPlatform().daemon().name("takhin-read-ahead-", 0).factory(),
+                new ThreadPoolExecutor.DiscardPolicy());
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
     }
 
     private static IntUnaryOperator openMax(ProcessLimits limits, MemoryBudget memory) {
@@ -560,6 +580,7 @@ public final class DiskLogStore implements ReplicaStore {
     @Override
     public void close() throws IOException {
         compactor.stop();
+        readAhead.shutdown();
         background.shutdown();
         try (sync;
                 var _ = parts.table()) {

@@ -86,7 +86,7 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
                         if (request.holdsExpirations()) {
                             var _ = log.holdExpirations();
                         }
-                        return log.read(view -> view.read(request));
+                        return slot.store().reads().read(log, request);
                     });
         } catch (IOException e) {
             // Damage has been reported, and clients try again.
@@ -96,6 +96,14 @@ record LazyLog(LogSlot slot) implements ReplicaLog {
                             Rejection.Reason.STORAGE_FAILED,
                             Objects.requireNonNullElse(e.getMessage(), "the log was closed; try again"));
         }
+    }
+
+    @Override
+    public Optional<Outcome<ReadResult>> readAtOnce(ReadRequest request) {
+        if (slot.isRemoved() || request.holdsExpirations()) {
+            return Optional.empty();
+        }
+        return slot.ifOpen().flatMap(log -> slot.store().reads().readAtOnce(log, request));
     }
 
     @Override

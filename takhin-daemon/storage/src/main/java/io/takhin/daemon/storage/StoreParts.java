@@ -7,6 +7,7 @@ import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.config.StorageOptions;
 import io.takhin.daemon.storage.digest.LogHasher;
 import io.takhin.daemon.storage.log.LogFiles;
+import io.takhin.daemon.storage.log.RecentReads;
 import io.takhin.daemon.storage.log.Tail;
 import io.takhin.daemon.storage.log.Trash;
 import io.takhin.daemon.storage.validate.AppendValidator;
@@ -30,6 +31,7 @@ record StoreParts(
         Trash trash,
         DamageReports damage,
         LogHasher hasher,
+        RecentReads reads,
         BooleanSupplier keepsTails,
         Time time) {
 

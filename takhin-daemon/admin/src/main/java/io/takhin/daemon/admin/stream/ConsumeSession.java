@@ -139,7 +139,6 @@ final class ConsumeSession {
         var read = reader.read(cursor);
         if (read.isPresent()) {
             delay(delayMs.applyAsInt(read.get().visible().remaining()));
-            reader.readAhead(cursor, read.get().next());
         }
         return read;
     }
@@ -195,12 +194,6 @@ final class ConsumeSession {
         if (batches.hasRemaining()) {
             delay(delayMs.applyAsInt(batches.remaining()));
             if (matches.isPresent()) {
-                var following = ready.peek();
-                if (following == null) {
-                    reader.readAhead(cursor, read.get().next());
-                } else {
-                    reader.readAhead(following, following.position());
-                }
                 matches.get().send(cursor, batches, _ -> true);
             } else {
                 out.batches(cursor.index, batches);

@@ -20,19 +20,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the batches of partitions that are visible at an isolation level. Used by one thread. */
 final class PartitionReader implements AutoCloseable {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
-
-    /**
-     * Maximum age of a read-ahead result; much less than the time for which the batches of a deleted segment stay
-     * readable.
-     */
-    private static final Duration AHEAD_AGE_MAX = Duration.ofSeconds(5);
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -41,10 +34,7 @@ final class PartitionReader implements AutoCloseable {
     private final Isolation isolation;
     private final int readBytes;
     private final ReadBuffer buffer;
-    private @Nullable Ahead ahead;
     private boolean holdsExpirations;
-
-    private record Ahead(Cursor cursor, long offset, long startedNs, CompletableFuture<Outcome<ReadResult>> result) {}
 
     /**
      * Creates a reader.
@@ -93,11 +83,8 @@ final class PartitionReader implements AutoCloseable {
         if (cursor.done() || cursor.position() >= Offsets.end(status, isolation)) {
             return Optional.empty();
         }
-        var early = takeAhead(cursor);
-        if (early.isPresent()) {
-            return visible(cursor, early.get());
-        }
-        var outcome = Call.within(READ_TIMEOUT).outcome(start(cursor, cursor.position()));
+        var request = new ReadRequest(cursor.position(), readBytes, true, isolation, holdsExpirations);
+        var outcome = Call.within(READ_TIMEOUT).outcome(records.read(cursor.partition, request));
         if (outcome instanceof Outcome.Rejected<ReadResult>(Rejection(var reason, var message, var _))
                 && reason == Rejection.Reason.OFFSET_OUT_OF_RANGE) {
             // Deleted after the status was read. The next read gets a new status.
@@ -106,41 +93,8 @@ final class PartitionReader implements AutoCloseable {
         return visible(cursor, Call.value(outcome, Applied.NO));
     }
 
-    /**
-     * Starts what is probably the next read, so that the log verifies its batches while the caller searches the last
-     * ones. Does nothing for a cursor without an end, which mostly waits for records.
-     */
-    void readAhead(Cursor cursor, long offset) {
-        if (offset < cursor.endExclusive && cursor.endExclusive != Long.MAX_VALUE) {
-            ahead = new Ahead(cursor, offset, System.nanoTime(), start(cursor, offset));
-        }
-    }
-
-    /**
-     * The batches that were read ahead for a cursor. Also empty if that read was rejected; the regular read then
-     * reports the rejection.
-     */
-    private Optional<ReadResult> takeAhead(Cursor cursor) {
-        var started = ahead;
-        ahead = null;
-        return started != null
-                        && started.cursor().equals(cursor)
-                        && started.offset() == cursor.position()
-                        && System.nanoTime() - started.startedNs() < AHEAD_AGE_MAX.toNanos()
-                        && Call.within(READ_TIMEOUT).outcome(started.result())
-                                instanceof Outcome.Done<ReadResult>(var result)
-                        && result.records().sizeBytes() > 0
-                ? Optional.of(result)
-                : Optional.empty();
-    }
-
-    private CompletableFuture<Outcome<ReadResult>> start(Cursor cursor, long offset) {
-        return records.read(cursor.partition, new ReadRequest(offset, readBytes, true, isolation, holdsExpirations));
-    }
-
     /** Called before a wait for further records. Earlier results must no longer be used. */
     void pause() throws InterruptedException {
-        ahead = null;
         buffer.shrink();
     }
 

@@ -65,14 +65,20 @@ public record PartitionRequests(
         return then(
                 partitions.assigned(id),
                 assigned -> partitions.isHere(id, assigned)
-                        ? then(
-                                partitions.open(id, assigned),
-                                open -> submit(
-                                        open.log().isAtTail(request.offset()) ? threads.tailReads() : threads.reads(),
-                                        id,
-                                        "read",
-                                        () -> open.log().read(reachable(open, request))))
+                        ? then(partitions.open(id, assigned), open -> read(id, open, request))
                         : elsewhere.read(id, assigned.number(), request));
+    }
+
+    private CompletableFuture<Outcome<ReadResult>> read(
+            PartitionId id, PartitionLookup.Open open, ReadRequest request) {
+        return open.log()
+                .readAtOnce(reachable(open, request))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> submit(
+                        open.log().isAtTail(request.offset()) ? threads.tailReads() : threads.reads(),
+                        id,
+                        "read",
+                        () -> open.log().read(reachable(open, request))));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The log of one partition: batches of Kafka's format 2 in segments. Only one thread may append at a time; any thread
@@ -21,6 +22,12 @@ public interface PartitionLog {
      * Never returns a batch that fails its checksum.
      */
     Outcome<ReadResult> read(ReadRequest request) throws IOException;
+
+    /**
+     * The result of {@link #read} if that has no file to read, because there are no records or they have just been
+     * verified. Otherwise empty. Does not wait for a disk.
+     */
+    Optional<Outcome<ReadResult>> readAtOnce(ReadRequest request);
 
     /** Looks up an offset before the high watermark. */
     OffsetAt offsetAt(OffsetQuery query) throws IOException;

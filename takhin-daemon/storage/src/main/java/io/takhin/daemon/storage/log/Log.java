@@ -115,6 +115,11 @@ public final class Log {
         return view.manifest();
     }
 
+    /** Changes whenever batches are removed from the files, or files are replaced. */
+    long removals() {
+        return removals.get();
+    }
+
     LogCommits commits() {
         return commits;
     }

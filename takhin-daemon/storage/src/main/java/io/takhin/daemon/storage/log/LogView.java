@@ -58,9 +58,11 @@ public record LogView(LogFiles files, Manifest manifest, long highWatermark, lon
     /** Reads from one segment. The result ends before a damaged batch, unless that is the first one. */
     public Outcome<ReadResult> read(ReadRequest request) throws IOException {
         var known = readWithoutFiles(request);
-        if (known.isPresent()) {
-            return known.get();
-        }
+        return known.isPresent() ? known.get() : result(verify(request));
+    }
+
+    /** Verifies the batches of a read that needs a file. */
+    VerifiedRange verify(ReadRequest request) throws IOException {
         try (var reader = files.reader(manifest.segments().get(manifest.indexOf(request.offset())))) {
             var range = new Range(reader, request, end(request.isolation()));
             try {
@@ -73,16 +75,25 @@ public record LogView(LogFiles files, Manifest manifest, long highWatermark, lon
             var aborted = request.isolation() == Isolation.READ_COMMITTED && range.bytes > 0
                     ? aborted(request.offset(), range.endOffset)
                     : List.<EndedTransaction>of();
-            return Outcome.done(new ReadResult(
+            return new VerifiedRange(
                     range.bytes == 0 ? EmptySlice.INSTANCE : reader.slice(range.position, range.bytes),
-                    manifest.startOffset(),
-                    highWatermark,
-                    stableOffset,
+                    range.endOffset,
+                    range.bytes >= request.bytesMax(),
                     aborted.stream()
                             .map(each -> new ReadResult.AbortedTxn(each.producerId(), each.firstOffset()))
-                            .toList(),
-                    manifest.expirations()));
+                            .toList());
         }
+    }
+
+    /** The result of a read of these batches. */
+    Outcome<ReadResult> result(VerifiedRange range) {
+        return Outcome.done(new ReadResult(
+                range.records(),
+                manifest.startOffset(),
+                highWatermark,
+                stableOffset,
+                range.aborted(),
+                manifest.expirations()));
     }
 
     /** Collects the batches of a read. */
@@ -169,7 +180,8 @@ public record LogView(LogFiles files, Manifest manifest, long highWatermark, lon
         };
     }
 
-    private long end(Isolation isolation) {
+    /** The offset up to which a reader sees records. */
+    long end(Isolation isolation) {
         return isolation == Isolation.READ_COMMITTED ? stableOffset : highWatermark;
     }
 

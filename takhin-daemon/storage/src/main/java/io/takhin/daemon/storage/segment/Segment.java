@@ -85,8 +85,12 @@ public record Segment(
      * recent.
      */
     public boolean isAtTail(long offset, long nowMs) {
-        double share = (double) (endOffset() - offset) / (endOffset() - baseOffset());
-        return share <= 1 && share * sizeBytes() <= TAIL_BYTES && nowMs - times.writtenMs < TAIL_MS;
+        return offset >= baseOffset() && bytesFrom(offset) <= TAIL_BYTES && nowMs - times.writtenMs < TAIL_MS;
+    }
+
+    /** Estimates the size of the records from an offset of the segment on, by their average size. */
+    public long bytesFrom(long offset) {
+        return (long) ((double) (endOffset() - offset) / (endOffset() - baseOffset()) * sizeBytes());
     }
 
     /** The time from which retention counts: the largest timestamp, or without one the time of the last append. */
