@@ -39,7 +39,6 @@ public class ProposerBenchmark extends PathBenchmark {
                 ProposerBenchmark::applied,
                 new LargeEntries(ProposerBenchmark::applied)::submit,
                 () -> false,
-                () -> false,
                 Clock.systemUTC(),
                 System::nanoTime,
                 Thread.ofPlatform().daemon().factory());
@@ -70,6 +69,6 @@ public class ProposerBenchmark extends PathBenchmark {
     }
 
     private CompletableFuture<Outcome<Appended>> append() {
-        return proposer.append(PARTITION, new Validated(ByteBuffer.allocate(bytes), AppendOrigin.CLIENT, -1));
+        return proposer.append(PARTITION, new Validated(ByteBuffer.allocate(bytes), AppendOrigin.CLIENT, -1), false);
     }
 }

@@ -167,11 +167,6 @@ final class SimulatedProcess implements NodeTime, NodeThreads {
     }
 
     @Override
-    public boolean isSaturated() {
-        return false;
-    }
-
-    @Override
     public void every(Duration interval, Runnable task) {
         // Timers drift, so that the tasks of a node run in every order.
         schedule(interval.plus(loop.between(0, 10)), () -> {

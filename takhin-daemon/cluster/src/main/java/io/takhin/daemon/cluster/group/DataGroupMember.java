@@ -77,7 +77,6 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
                 this::submit,
                 this::submitInParts,
                 this::takesOver,
-                threads::isSaturated,
                 clock,
                 time()::nanoTime,
                 threads.dedicated());
@@ -126,7 +125,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
      * many producers. Also refuses batches whose append time may be too early, because retention could delete them at
      * once.
      */
-    public CompletableFuture<Outcome<Appended>> append(PartitionId partition, Validated batches) {
+    public CompletableFuture<Outcome<Appended>> append(PartitionId partition, Validated batches, boolean more) {
         if (batches.appendTimeMs() >= 0 && clockMayBeBehind.getAsBoolean()) {
             return refused(
                     Reason.NOT_READY,
@@ -136,7 +135,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         var refusal = batches.origin() == AppendOrigin.CLIENT
                 ? producers.refusal(machine().image(), partition, batches.batches())
                 : Optional.<Rejection>empty();
-        return refusal.isPresent() ? refused(refusal.get()) : proposer.append(partition, batches);
+        return refusal.isPresent() ? refused(refusal.get()) : proposer.append(partition, batches, more);
     }
 
     /** Proposes an append that a peer forwarded, with the same checks as one from a client. */
@@ -154,7 +153,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
                     ? refused(Reason.NOT_READY, "partition " + item.partition() + " is not open")
                     : AsyncOutcomes.then(
                             log.get().validate(item.batches(), item.origin()),
-                            batches -> appendInOrder(item.partition(), batches)
+                            batches -> appendInOrder(item.partition(), batches, false)
                                     .thenApply(outcome -> outcome.map(AppendReply::of)));
         } catch (IOException | RuntimeException e) {
             return refused(Reason.INVALID_REQUEST, "not an append: " + e.getMessage());
@@ -162,10 +161,10 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
     }
 
     /** Proposes validated batches, unless they may have overtaken earlier batches of their producer. */
-    public CompletableFuture<Outcome<Appended>> appendInOrder(PartitionId partition, Validated batches) {
+    public CompletableFuture<Outcome<Appended>> appendInOrder(PartitionId partition, Validated batches, boolean more) {
         return mayHaveOvertaken(partition, batches)
                 ? refused(Reason.NOT_READY, "earlier batches of this producer may be missing; try again")
-                : append(partition, batches);
+                : append(partition, batches, more);
     }
 
     /** Whether a client's batches may have overtaken the first batches of their producer, which were refused. */

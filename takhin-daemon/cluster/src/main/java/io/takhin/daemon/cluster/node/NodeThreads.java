@@ -27,9 +27,6 @@ public interface NodeThreads {
     /** Creates threads whose owners start and end them, such as those of the proposers. */
     ThreadFactory dedicated();
 
-    /** Whether the cores have lately been busy nearly all the time, with any process. Does not block. */
-    boolean isSaturated();
-
     /** Runs a task, which must not block, at an interval. */
     void every(Duration interval, Runnable task);
 

@@ -20,8 +20,7 @@ record ThreadPools(
         ThreadPoolExecutor work,
         ThreadPoolExecutor copies,
         ThreadPoolExecutor reads,
-        ThreadPoolExecutor tailReads,
-        CpuSaturation cpu)
+        ThreadPoolExecutor tailReads)
         implements NodeThreads {
 
     private static final int READS_MAX = 4096;
@@ -35,14 +34,12 @@ record ThreadPools(
                 1,
                 Thread.ofPlatform().daemon().name("takhin-raft-timer-" + nodeId).factory());
         timer.setRemoveOnCancelPolicy(true);
-        var work = pool("takhin-raft-work-" + nodeId + "-", WORK_THREADS, 1024);
         return new ThreadPools(
                 timer,
-                work,
+                pool("takhin-raft-work-" + nodeId + "-", WORK_THREADS, 1024),
                 pool("takhin-raft-copy-" + nodeId + "-", COPY_THREADS, COPY_THREADS),
                 pool("takhin-raft-read-" + nodeId + "-", 2 * CORES, READS_MAX),
-                pool("takhin-raft-tail-" + nodeId + "-", CORES, READS_MAX),
-                CpuSaturation.ofSystem(work));
+                pool("takhin-raft-tail-" + nodeId + "-", CORES, READS_MAX));
     }
 
     private static ThreadPoolExecutor pool(String name, int threads, int queued) {
@@ -60,11 +57,6 @@ record ThreadPools(
     @Override
     public ThreadFactory dedicated() {
         return Thread.ofPlatform().daemon().factory();
-    }
-
-    @Override
-    public boolean isSaturated() {
-        return cpu.isSaturated();
     }
 
     @Override

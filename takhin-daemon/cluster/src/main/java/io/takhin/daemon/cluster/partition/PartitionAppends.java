@@ -92,7 +92,7 @@ public final class PartitionAppends {
         try {
             return then(
                     open.log().validate(request.batches(), request.origin()),
-                    batches -> propose(id, open.group(), batches, request.leaderOnly()));
+                    batches -> propose(id, open.group(), batches, request));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -100,13 +100,13 @@ public final class PartitionAppends {
 
     /** Proposes validated batches on this node. The proposer refuses them if this node's leadership has just ended. */
     private CompletableFuture<Outcome<Appended>> propose(
-            PartitionId id, DataGroupMember group, Validated batches, boolean leaderOnly) {
-        if (leaderOnly) {
-            return group.appendInOrder(id, batches);
+            PartitionId id, DataGroupMember group, Validated batches, AppendRequest request) {
+        if (request.leaderOnly()) {
+            return group.appendInOrder(id, batches, request.more());
         }
         return forwarding.get() == 0
-                ? group.append(id, batches)
-                : retriableAfterElection(group, group.appendInOrder(id, batches));
+                ? group.append(id, batches, request.more())
+                : retriableAfterElection(group, group.appendInOrder(id, batches, request.more()));
     }
 
     /**

@@ -65,7 +65,7 @@ public final class Proposer implements AutoCloseable {
     private final Submitter submitter;
     private final Function<List<ByteBuffer>, CompletableFuture<Outcome<byte[]>>> inParts;
     private final BooleanSupplier takingOver;
-    private final Gathering gathering;
+    private final Gathering gathering = new Gathering();
     private final Clock clock;
     private final LongSupplier nanoTime;
     private final Thread thread;
@@ -106,21 +106,19 @@ public final class Proposer implements AutoCloseable {
      * Starts the thread of a group. {@code inParts} submits an entry that is too large for the log; only later appends
      * to the same partition wait for that. While {@code takingOver} returns true, this node is about to lead or is
      * still applying entries of earlier leaders, and nothing is proposed; {@link #leaderChanged} signals that this may
-     * have ended. {@code saturated} returns whether the node's cores are saturated, see {@link Gathering}.
+     * have ended.
      */
     public Proposer(
             String group,
             Submitter submitter,
             Function<List<ByteBuffer>, CompletableFuture<Outcome<byte[]>>> inParts,
             BooleanSupplier takingOver,
-            BooleanSupplier saturated,
             Clock clock,
             LongSupplier nanoTime,
             ThreadFactory threads) {
         this.submitter = submitter;
         this.inParts = inParts;
         this.takingOver = takingOver;
-        this.gathering = new Gathering(saturated);
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.thread = threads.newThread(this::run);
@@ -131,8 +129,10 @@ public final class Proposer implements AutoCloseable {
     /**
      * Queues validated batches, and proposes them if nothing else is in flight. The future completes on a thread of
      * Ratis.
+     *
+     * @param more whether other appends follow at once, see {@link Gathering}
      */
-    public CompletableFuture<Outcome<Appended>> append(PartitionId partition, Validated batches) {
+    public CompletableFuture<Outcome<Appended>> append(PartitionId partition, Validated batches, boolean more) {
         var pending = new Pending(partition, batches, new CompletableFuture<>());
         List<Pending> due;
         lock.lock();
@@ -143,6 +143,7 @@ public final class Proposer implements AutoCloseable {
             if (queuedBytes > 0 && queuedBytes + pending.bytes() > QUEUE_BYTES_MAX) {
                 return done(Reason.OVERLOADED, queuedBytes + " bytes are queued for replication; try again");
             }
+            gathering.queued(queue.isEmpty(), more, nanoTime.getAsLong());
             enqueue(pending);
             due = inFlight == 0 && due() ? take() : List.of();
             signalDue();
@@ -243,7 +244,7 @@ public final class Proposer implements AutoCloseable {
             bytes += head.bytes();
         }
         queuedBytes -= bytes;
-        gathering.proposed(nanoTime.getAsLong());
+        gathering.proposed();
         if (taken.getFirst().isLarge()) {
             hold(taken.getFirst().partition);
         } else {

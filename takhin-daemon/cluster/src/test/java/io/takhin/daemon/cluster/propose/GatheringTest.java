@@ -1,7 +1,6 @@
 package io.takhin.daemon.cluster.propose;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
@@ -10,14 +9,10 @@ class GatheringTest {
     private static final int BATCH = 64 << 10;
     private static final long MS = 1_000_000;
 
-    private boolean saturated;
-    private final Gathering gathering = new Gathering(() -> saturated);
+    private final Gathering gathering = new Gathering();
 
     @Test
     void nothingWaitsAfterASmallEntry() {
-        // Given
-        saturated = true;
-
         // When
         gathering.answered(Gathering.AFTER_BYTES - 1, 5 * MS, 100, 0);
 
@@ -27,9 +22,6 @@ class GatheringTest {
 
     @Test
     void aProducerWithOneRequestInFlightNeverWaits() {
-        // Given
-        saturated = true;
-
         // When
         gathering.answered(BATCH, 5 * MS, 0, 0);
 
@@ -38,46 +30,40 @@ class GatheringTest {
     }
 
     @Test
-    void withIdleCoresTheWaitIsNoLongerThanTheLastCommit() {
-        assertEquals(2 * MS, waitAfterRounds(10));
-    }
-
-    @Test
-    void withSaturatedCoresTheWaitGrowsUpToItsLimit() {
-        // Given
-        saturated = true;
-
-        // When, then
-        assertEquals(4 * MS, waitAfterRounds(1));
-        assertEquals(Gathering.SATURATED_WAIT_NANOS_MAX, waitAfterRounds(10));
-    }
-
-    @Test
-    void aRecordAfterAPauseDoesNotWaitAndTheNextWaitIsShortAgain() {
-        // Given
-        saturated = true;
-        assertTrue(waitAfterRounds(10) > 4 * MS);
-        gathering.answered(4 * BATCH, 2 * MS, 0, 10_000 * MS);
-
+    void theWaitForProducersIsNoLongerThanTheLastCommit() {
         // When
-        long alone = gathering.remainingNanos(100, 11_000 * MS);
-        gathering.proposed(11_000 * MS);
+        gathering.answered(4 * BATCH, 2 * MS, BATCH, 0);
 
         // Then
-        assertEquals(0, alone);
-        assertEquals(4 * MS, waitAfterRounds(1));
+        assertEquals(2 * MS, gathering.remainingNanos(BATCH, 0));
+        assertEquals(0, gathering.remainingNanos(BATCH, 2 * MS));
     }
 
-    /** Each entry commits in 2 ms, and the next one waits for as long as it may. Returns the last wait. */
-    private long waitAfterRounds(int rounds) {
-        long now = 0;
-        long wait = 0;
-        for (int round = 0; round < rounds; round++) {
-            gathering.answered(4 * BATCH, 2 * MS, BATCH, now);
-            wait = gathering.remainingNanos(BATCH, now);
-            gathering.proposed(now + wait);
-            now += wait + 2 * MS;
-        }
-        return wait;
+    @Test
+    void announcedAppendsShareOneShortWaitWhichTheLastOneEnds() {
+        // Given
+        gathering.answered(100, 4 * MS, 0, 0);
+
+        // When
+        gathering.queued(true, true, 10 * MS);
+        gathering.queued(false, true, 10 * MS + 1000);
+        long announced = gathering.remainingNanos(200, 10 * MS + 1000);
+        gathering.queued(false, false, 10 * MS + 2000);
+
+        // Then
+        assertEquals(4 * MS / Gathering.ANNOUNCED_DIVISOR - 1000, announced);
+        assertEquals(0, gathering.remainingNanos(300, 10 * MS + 2000));
+    }
+
+    @Test
+    void aStalledCommitDoesNotLengthenTheWaitForAnnouncedAppends() {
+        // Given
+        gathering.answered(100, 5000 * MS, 0, 0);
+
+        // When
+        gathering.queued(true, true, 0);
+
+        // Then
+        assertEquals(Gathering.ANNOUNCED_WAIT_NANOS_MAX, gathering.remainingNanos(100, 0));
     }
 }

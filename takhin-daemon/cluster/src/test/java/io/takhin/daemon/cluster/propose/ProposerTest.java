@@ -85,7 +85,6 @@ class ProposerTest {
             submitter,
             new LargeEntries(submitter)::submit,
             elected::get,
-            () -> false,
             Clock.systemUTC(),
             this::nanoTime,
             Thread.ofPlatform().daemon().factory());
@@ -101,7 +100,7 @@ class ProposerTest {
     }
 
     private CompletableFuture<Outcome<Appended>> append(int bytes) {
-        return proposer.append(PARTITION, new Validated(ByteBuffer.allocate(bytes), AppendOrigin.CLIENT, -1));
+        return proposer.append(PARTITION, new Validated(ByteBuffer.allocate(bytes), AppendOrigin.CLIENT, -1), false);
     }
 
     @Test
@@ -196,6 +195,23 @@ class ProposerTest {
     }
 
     @Test
+    void thePartitionsOfARequestShareAnEntry() throws Exception {
+        // Given
+        stopped = true;
+        var earlier = append(100);
+        stoppedNanos = 5_000_000;
+        submitter.next().applied();
+        var _ = earlier.get(30, TimeUnit.SECONDS);
+
+        // When
+        var _ = proposer.append(PARTITION, new Validated(ByteBuffer.allocate(100), AppendOrigin.CLIENT, -1), true);
+        var _ = append(100);
+
+        // Then
+        assertEquals(2, submitter.next().items());
+    }
+
+    @Test
     void aSmallAppendAfterALargeEntryIsProposedAlthoughNoMoreFollow() throws Exception {
         // Given
         var _ = append(100 << 10);
@@ -237,7 +253,8 @@ class ProposerTest {
         // When
         var other = proposer.append(
                 new PartitionId(PARTITION.topicId(), 0),
-                new Validated(ByteBuffer.allocate(200), AppendOrigin.CLIENT, -1));
+                new Validated(ByteBuffer.allocate(200), AppendOrigin.CLIENT, -1),
+                false);
         var between = submitter.next();
         between.applied();
 

@@ -2,7 +2,6 @@ package io.takhin.daemon.port.log;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicNames;
-import io.takhin.common.record.BatchFormat;
 import io.takhin.common.security.Acl.Operation;
 import io.takhin.common.security.Acl.ResourceType;
 import io.takhin.daemon.core.Outcome;
@@ -93,14 +92,26 @@ public final class ClientAppends {
                 boolean durable,
                 boolean leaderOnly,
                 @Nullable Transaction transaction) {
+            return append(partition, batches, durable, leaderOnly, false, transaction);
+        }
+
+        /** Appends a part of a request. {@code more} says whether the request has records for further partitions. */
+        public CompletableFuture<Outcome<Appended>> append(
+                int partition,
+                ByteBuffer batches,
+                boolean durable,
+                boolean leaderOnly,
+                boolean more,
+                @Nullable Transaction transaction) {
             // The topic may have gained partitions since this object was created.
             int count = state.metadata().topic(topic.id()).orElse(topic).partitionCount();
             if (partition < 0 || partition >= count) {
                 return refuse(Reason.UNKNOWN_PARTITION, "topic " + topic.name() + " has no partition " + partition);
             }
             var id = topic.partition(partition);
-            var request = new AppendRequest(batches, AppendOrigin.CLIENT, durable, leaderOnly);
-            if (!anyTransactional(batches)) {
+            boolean isTransactional = AppendRequest.anyTransactional(batches);
+            var request = new AppendRequest(batches, AppendOrigin.CLIENT, durable, leaderOnly, more || isTransactional);
+            if (!isTransactional) {
                 return records.append(id, request);
             }
             if (transaction == null) {
@@ -115,24 +126,6 @@ public final class ClientAppends {
 
         private static CompletableFuture<Outcome<Appended>> refuse(Reason reason, String message) {
             return CompletableFuture.completedFuture(Outcome.reject(reason, message));
-        }
-
-        /**
-         * Whether any batch is transactional. The search ends at an incomplete batch, for which the backend refuses the
-         * whole request.
-         */
-        private static boolean anyTransactional(ByteBuffer batches) {
-            for (int at = batches.position(); batches.limit() - at >= BatchFormat.RECORDS; ) {
-                if ((batches.getShort(at + BatchFormat.ATTRIBUTES) & BatchFormat.TRANSACTIONAL) != 0) {
-                    return true;
-                }
-                long size = BatchFormat.sizeAt(batches, at);
-                if (size < BatchFormat.RECORDS || size > batches.limit() - at) {
-                    return false;
-                }
-                at += (int) size;
-            }
-            return false;
         }
     }
 }

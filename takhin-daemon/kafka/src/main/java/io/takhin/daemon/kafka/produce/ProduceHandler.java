@@ -91,10 +91,13 @@ public record ProduceHandler(Partitions backend, ClientAppends appends, Overtaki
         var id = request.transactionalId();
         var transaction = id == null || id.isEmpty() ? null : new Transaction(id, request.version() >= ADDS_FROM);
         var results = new ArrayList<CompletableFuture<PartitionResult>>();
+        int left = request.data().topicData().stream()
+                .mapToInt(topic -> topic.partitionData().size())
+                .sum();
         for (var topicData : request.data().topicData()) {
             var topic = topic(context, topicData);
             for (var partitionData : topicData.partitionData()) {
-                results.add(append(request, topicData, topic, partitionData, transaction));
+                results.add(append(request, topicData, topic, partitionData, --left > 0, transaction));
             }
         }
         var answer = new ProduceResponseBuilder(backend, context.listenerName);
@@ -115,6 +118,7 @@ public record ProduceHandler(Partitions backend, ClientAppends appends, Overtaki
             TopicProduceData requested,
             Outcome<ClientAppends.ToTopic> topic,
             PartitionProduceData data,
+            boolean more,
             @Nullable Transaction transaction) {
         if (!(topic instanceof Outcome.Done<ClientAppends.ToTopic>(var open))) {
             var error = KafkaErrors.of(topic);
@@ -133,7 +137,7 @@ public record ProduceHandler(Partitions backend, ClientAppends appends, Overtaki
             return refused(requested, data, new ApiError(Errors.UNKNOWN_TOPIC_OR_PARTITION));
         }
         var batches = ((MemoryRecords) data.records()).buffer();
-        return open.append(data.index(), batches.duplicate(), request.acks() == -1, true, transaction)
+        return open.append(data.index(), batches.duplicate(), request.acks() == -1, true, more, transaction)
                 .thenApply(outcome ->
                         overtaking.reported(open.partition(data.index()), batches, outcome, System.nanoTime()))
                 .handle((outcome, failure) -> failure == null
