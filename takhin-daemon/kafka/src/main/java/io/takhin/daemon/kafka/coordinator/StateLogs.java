@@ -166,7 +166,7 @@ public final class StateLogs implements PartitionWriter {
         if (batch.isTransactional()) {
             var writer = new Writer(batch.producerId(), batch.producerEpoch());
             if (batch.isControlBatch()) {
-                check.ended(name, writer);
+                check.ended(name, writer, transactionVersion);
             } else {
                 check.requireOpen(name, writer);
             }
@@ -217,7 +217,7 @@ public final class StateLogs implements PartitionWriter {
             }
 
             @Override
-            public void ended(TopicPartition name, Writer writer) {
+            public void ended(TopicPartition name, Writer writer, short transactionVersion) {
                 // Nothing to do, because admit() always fails.
             }
         };
@@ -233,8 +233,8 @@ public final class StateLogs implements PartitionWriter {
         /** Called directly before an append. Throws Kafka's exception if the transaction has ended since. */
         void requireOpen(TopicPartition name, Writer writer);
 
-        /** Called directly before a marker is appended. */
-        void ended(TopicPartition name, Writer writer);
+        /** Called directly before a marker is appended, with the version of its transaction. */
+        void ended(TopicPartition name, Writer writer, short transactionVersion);
     }
 
     /**

@@ -151,7 +151,7 @@ public final class LocalMarkers implements TxnMarkers {
                 marker.producer().producerId(),
                 marker.producer().epoch(),
                 new EndTransactionMarker(type, marker.coordinatorEpoch()));
-        gate.ended(name, marker.producer());
+        gate.ended(name, marker.producer(), marker.version());
         return records.append(partition, AppendRequest.fromCoordinator(batch.buffer()))
                 .thenApply(RejectionErrors::of);
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.server.common.TransactionVersion;
 import org.apache.kafka.server.util.FutureUtils;
 
 /**
@@ -146,9 +147,14 @@ public final class TransactionGate implements StateLogs.TransactionCheck {
     }
 
     @Override
-    public void ended(TopicPartition partition, Writer writer) {
-        var check = checks.remove(new Key(partition, writer.producerId()));
-        if (check != null) {
+    public void ended(TopicPartition partition, Writer writer, short transactionVersion) {
+        var key = new Key(partition, writer.producerId());
+        var check = checks.get(key);
+        // With KIP-890, a marker has the epoch of the next transaction, whose first batch may already be waiting here.
+        // Refusing that batch would cost the producer its retry backoff.
+        if (check != null
+                && (transactionVersion < TransactionVersion.TV_2.featureLevel() || check.epoch < writer.epoch())) {
+            checks.remove(key, check);
             synchronized (check) {
                 check.ended = true;
                 check.requested = false;

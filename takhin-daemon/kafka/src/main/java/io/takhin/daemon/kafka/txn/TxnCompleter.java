@@ -2,6 +2,7 @@ package io.takhin.daemon.kafka.txn;
 
 import io.takhin.daemon.kafka.coordinator.StateLogs.Writer;
 import io.takhin.daemon.retry.Retry;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.apache.kafka.coordinator.transaction.TransactionState;
@@ -73,13 +75,21 @@ final class TxnCompleter implements AutoCloseable {
     }
 
     /**
-     * Completes when the current transaction of a transactional id, or its next one, is complete. Fails after
-     * {@link TxnSettings#concurrentWait} at the latest: there may be no next one.
+     * Completes when the current transaction of a transactional id, or its next one, is being recorded as complete.
+     * Fails after {@link TxnSettings#concurrentWait} at the latest: there may be no next one.
      */
     CompletableFuture<Void> next(String id) {
         var waiter = waiting.computeIfAbsent(id, _ -> new CompletableFuture<>());
         return waiter.orTimeout(settings.concurrentWait().toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((_, _) -> waiting.remove(id, waiter));
+    }
+
+    /** Ends the waits of {@link #next}, on the calling thread. */
+    void completing(String id) {
+        var waiter = waiting.remove(id);
+        if (waiter != null) {
+            waiter.complete(null);
+        }
     }
 
     /** Starts to complete a decided transaction. */
@@ -99,7 +109,9 @@ final class TxnCompleter implements AutoCloseable {
                 decision.leaderEpoch(),
                 txn.version().featureLevel());
         var retry = new Retry("complete a transaction");
+        // The marker for offsets passes through the group coordinator, and should still share a commit with the others.
         var all = txn.partitions().stream()
+                .sorted(Comparator.comparing(partition -> !Topic.isInternal(partition.topic())))
                 .map(partition -> {
                     var written = new CompletableFuture<Void>();
                     write(writer, decision, partition, marker, retry, written);
@@ -157,10 +169,6 @@ final class TxnCompleter implements AutoCloseable {
             }
             retry.succeeded();
             inProgress.remove(decision);
-            var waiter = waiting.remove(decision.txn().id());
-            if (waiter != null) {
-                waiter.complete(null);
-            }
         });
     }
 

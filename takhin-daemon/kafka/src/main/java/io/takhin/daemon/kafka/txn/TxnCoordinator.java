@@ -171,9 +171,15 @@ public final class TxnCoordinator implements AutoCloseable {
                 .thenApply(all -> all.stream().flatMap(List::stream).toList());
     }
 
-    /** Records that all markers are written. */
+    /**
+     * Records that all markers are written. The requests that wait for that are queued right behind this operation, so
+     * their records share its commit.
+     */
     CompletableFuture<Answer> complete(TopicPartition shard, Txn decided) {
-        return runtime.scheduleWriteOperation("complete-txn", shard, state -> state.complete(decided));
+        return runtime.scheduleWriteOperation("complete-txn", shard, state -> {
+            completer.completing(decided.id());
+            return state.complete(decided);
+        });
     }
 
     /** Stops the coordinator. Its state is already durable. */

@@ -3,6 +3,7 @@ package io.takhin.daemon.kafka.txn;
 import io.takhin.daemon.kafka.txn.TxnMachine.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +41,9 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
      */
     private static final long FIRST_EXPIRATION_MS = 30_000;
 
+    /** After this time without a transaction, an id leaves its room in {@link ExpectedPartitions} to others. */
+    private static final long EXPECTED_IDLE_MS = 10_000;
+
     private final TopicPartition name;
     private final TxnSettings settings;
     private final Time time;
@@ -47,6 +51,9 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
     private final UnaryOperator<Duration> expiry;
     private final Prepared prepared;
     private final TimelineHashMap<String, Txn> txns;
+
+    /** The open transactions in {@link #txns} have these partitions too, but clients and markers do not. */
+    private final ExpectedPartitions expected = new ExpectedPartitions();
 
     /** {@code expiry} returns how long unused ids are kept now, given the usual time. */
     TxnShard(
@@ -84,7 +91,7 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
 
     CoordinatorResult<Answer, CoordinatorRecord> init(
             String id, int timeoutMs, Caller caller, long freshId, long recoveredMs) {
-        var txn = txns.get(id);
+        var txn = findNewest(id);
         long nowMs = time.milliseconds();
         return toResult(TxnMachine.initAfterRecovery(txn, timeoutMs, caller, freshId, recoveredMs, nowMs)
                 .orElseGet(() -> TxnMachine.init(txn, id, timeoutMs, caller, freshId, nowMs)));
@@ -92,7 +99,21 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
 
     CoordinatorResult<Answer, CoordinatorRecord> add(
             String id, Caller caller, Set<TopicPartition> partitions, TransactionVersion version) {
-        return toResult(TxnMachine.add(txns.get(id), caller, partitions, version, time.milliseconds()));
+        if (!version.supportsEpochBump()) {
+            // A deposed coordinator can still answer without a commit, and only an epoch would fence the late batch.
+            expected.forget(id);
+        }
+        var verdict = TxnMachine.add(txns.get(id), caller, partitions, version, time.milliseconds());
+        if (!(verdict instanceof Verdict.Refuse)) {
+            expected.granted(id, partitions);
+        }
+        if (verdict instanceof Verdict.Change(var next, var error)
+                && !expected.of(id).isEmpty()) {
+            var all = new HashSet<>(next.partitions());
+            all.addAll(expected.of(id));
+            return toResult(new Verdict.Change(next.withPartitions(all), error));
+        }
+        return toResult(verdict);
     }
 
     /**
@@ -106,7 +127,7 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
             TransactionVersion version,
             long freshId,
             long recoveredMs) {
-        var txn = txns.get(id);
+        var txn = findNewest(id);
         long nowMs = time.milliseconds();
         var verdict = EndTxnRules.decide(txn, caller, result, version, freshId, nowMs);
         if (txn != null
@@ -126,24 +147,38 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
             return new CoordinatorResult<>(
                     List.of(), new Answer(Errors.INVALID_TXN_STATE, Optional.ofNullable(txn), false));
         }
+        expected.expect(txn.id(), txn.partitions());
         return toResult(new Verdict.Change(TxnMachine.completed(txn, time.milliseconds()), Errors.NONE));
     }
 
     /** The state of a transactional id at a committed offset. */
     @Nullable
     Txn find(String id, long committedOffset) {
-        return txns.get(id, committedOffset);
+        var txn = txns.get(id, committedOffset);
+        return txn == null ? null : granted(txn);
     }
 
     /** The latest state of a transactional id, including uncommitted changes. */
     @Nullable
     Txn findNewest(String id) {
-        return txns.get(id);
+        var txn = txns.get(id);
+        return txn == null ? null : granted(txn);
+    }
+
+    /** A stored transaction without the partitions that were only expected. */
+    private Txn granted(Txn stored) {
+        if (stored.state() != TransactionState.ONGOING
+                || expected.of(stored.id()).isEmpty()) {
+            return stored;
+        }
+        var partitions = new HashSet<>(stored.partitions());
+        partitions.removeAll(expected.of(stored.id()));
+        return stored.withPartitions(partitions);
     }
 
     /** All transactional ids at a committed offset. */
     List<Txn> all(long committedOffset) {
-        return List.copyOf(txns.values(committedOffset));
+        return txns.values(committedOffset).stream().map(this::granted).toList();
     }
 
     @Override
@@ -186,9 +221,14 @@ final class TxnShard implements CoordinatorShard<CoordinatorRecord> {
     }
 
     private CoordinatorResult<Void, CoordinatorRecord> timeOut(long nowMs) {
+        expected.forgetIf(id -> {
+            var txn = txns.get(id);
+            return txn == null
+                    || (txn.state() != TransactionState.ONGOING && nowMs - txn.updatedMs() > EXPECTED_IDLE_MS);
+        });
         var fenced = txns.values().stream()
                 .filter(txn -> txn.timedOut(nowMs))
-                .map(txn -> TxnMachine.fenced(txn, nowMs))
+                .map(txn -> TxnMachine.fenced(granted(txn), nowMs))
                 .toList();
         return new CoordinatorResult<>(
                 fenced.stream().map(TxnRecords::of).toList(), null, onceCommitted(fenced), true, false);

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -19,6 +21,7 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
 import org.apache.kafka.coordinator.transaction.TransactionState;
 import org.apache.kafka.server.common.TransactionVersion;
@@ -117,6 +120,110 @@ class TxnShardTest {
         // Then
         assertEquals(error, answer.error());
         assertEquals(state, answer.txn().orElseThrow().state());
+    }
+
+    @Test
+    void addingAPartitionOfThePreviousTransactionNeedsNoRecord() {
+        // Given
+        var producer = new Producer();
+        producer.add(0);
+        producer.add(1);
+        producer.add(2);
+        producer.commit();
+
+        // When
+        int first = producer.add(0);
+        int second = producer.add(1);
+
+        // Then
+        assertEquals(List.of(1, 0), List.of(first, second));
+        assertEquals(Set.of(partition(0), partition(1)), producer.commit());
+    }
+
+    @Test
+    void everyGrantedPartitionGetsAMarkerAndOthersOnlyAfterAChangeOfTheLeader() {
+        long first = Long.getLong("takhin.seed", 1);
+        for (long seed = first; seed < first + 300; seed++) {
+            var random = new Random(seed);
+            var producer = new Producer();
+            var granted = new HashSet<TopicPartition>();
+            boolean reloaded = false;
+            for (int step = 0; step < 200; step++) {
+                int action = random.nextInt(12);
+                if (action == 0) {
+                    producer.reload();
+                    reloaded = !granted.isEmpty();
+                } else if (action == 1) {
+                    var _ = Objects.requireNonNull(timer.scheduled.get("time-outs"))
+                            .operation
+                            .generateRecords();
+                } else if (action < 5 && !granted.isEmpty()) {
+                    var marked = action == 2 ? producer.restart() : producer.commit();
+                    assertTrue(reloaded ? marked.containsAll(granted) : marked.equals(granted), "seed " + seed);
+                    granted.clear();
+                    reloaded = false;
+                } else {
+                    int number = random.nextInt(6);
+                    producer.add(number);
+                    granted.add(partition(number));
+                    assertTrue(producer.stored.partitions().containsAll(granted), "seed " + seed);
+                }
+            }
+        }
+    }
+
+    private static TopicPartition partition(int number) {
+        return new TopicPartition("t", number);
+    }
+
+    /** A producer of KIP-890, and a shard that replays each of its records at once. */
+    private final class Producer {
+        private Txn stored = txn("x", time.milliseconds());
+        private TxnShard shard = shard(usual -> usual);
+
+        Producer() {
+            reload();
+        }
+
+        void reload() {
+            shard = shard(usual -> usual);
+            shard.replay(0, -1, (short) -1, TxnRecords.of(stored));
+            shard.onLoaded(CoordinatorMetadataImage.EMPTY);
+        }
+
+        private TxnMachine.Caller caller() {
+            return new TxnMachine.Caller(7, stored.producer().epoch());
+        }
+
+        /** Returns the number of records. */
+        int add(int number) {
+            return replay(shard.add("x", caller(), Set.of(partition(number)), TransactionVersion.TV_2));
+        }
+
+        /** Returns the partitions that get a marker. */
+        Set<TopicPartition> commit() {
+            return complete(shard.end("x", caller(), TransactionResult.COMMIT, TransactionVersion.TV_2, -1, 0));
+        }
+
+        /** Aborts as the next instance of an application does. Returns the partitions that get a marker. */
+        Set<TopicPartition> restart() {
+            return complete(shard.init("x", 60_000, TxnMachine.Caller.NEW, -1, 0));
+        }
+
+        private Set<TopicPartition> complete(CoordinatorResult<TxnShard.Answer, CoordinatorRecord> decision) {
+            assertEquals(1, replay(decision));
+            var decided = stored;
+            assertEquals(1, replay(shard.complete(decided)));
+            return decided.partitions();
+        }
+
+        private int replay(CoordinatorResult<TxnShard.Answer, CoordinatorRecord> result) {
+            for (var record : result.records()) {
+                shard.replay(0, -1, (short) -1, record);
+                stored = TxnRecords.txn(record).orElseThrow();
+            }
+            return result.records().size();
+        }
     }
 
     private static Txn decided(long startMs) {
