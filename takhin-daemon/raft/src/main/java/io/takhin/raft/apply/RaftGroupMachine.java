@@ -105,5 +105,17 @@ public interface RaftGroupMachine {
     interface Source {
         /** Sends a request and blocks until its reply arrives or a timeout expires. */
         byte[] query(byte[] query) throws IOException;
+
+        /** Starts a request, so that the caller can do other work meanwhile. The reply may be ignored. */
+        default Reply start(byte[] query) {
+            return () -> query(query);
+        }
+
+        /** The reply to a request. */
+        @FunctionalInterface
+        interface Reply {
+            /** Blocks as {@link Source#query} does. Called at most once. */
+            byte[] await() throws IOException;
+        }
     }
 }

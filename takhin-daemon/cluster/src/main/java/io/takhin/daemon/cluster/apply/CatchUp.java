@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
@@ -115,14 +116,21 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition, int histor
      */
     void requireReadable(PartitionState snapshotState) throws IOException {
         for (long offset = firstOffset(snapshotState); offset < snapshotState.endOffset(); ) {
-            var chunk = records(offset).bytes();
-            if (!chunk.hasRemaining()) {
+            var end = endOf(records(offset).bytes());
+            if (end.isEmpty()) {
                 throw new CopySourceException(
                         "the peer has no records of partition " + partition + " at offset " + offset);
             }
-            offset = BatchFormat.endOffsetAt(
-                    chunk, BatchHeader.readAll(chunk).getLast().position());
+            offset = end.get();
         }
+    }
+
+    /** The offset after whole batches; empty if there are none. */
+    private static Optional<Long> endOf(ByteBuffer batches) {
+        return batches.hasRemaining()
+                ? Optional.of(BatchFormat.endOffsetAt(
+                        batches, BatchHeader.readAll(batches).getLast().position()))
+                : Optional.empty();
     }
 
     /**
@@ -162,8 +170,14 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition, int histor
             log.trimTo(snapshotState.startOffset());
             end.set(log.endOffset());
         });
+        var requested = Optional.<Request>empty();
         while (isOwner && end.get() < snapshotState.endOffset()) {
-            var copied = records(end.get());
+            var copied =
+                    records(requested.filter(next -> next.from == end.get()).orElseGet(() -> request(end.get())));
+            // The source reads and sends the next chunk while this node writes this one.
+            requested = endOf(copied.bytes())
+                    .filter(next -> next < snapshotState.endOffset())
+                    .map(this::request);
             isOwner = target.write(log -> {
                 append(log, copied, snapshotState.endOffset());
                 log.trimTo(snapshotState.startOffset());
@@ -224,12 +238,24 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition, int histor
 
     /** Fetches whole batches from an offset on, and verifies the checksum of the chunk. */
     CopiedBatches records(long from) throws IOException {
+        return records(request(from));
+    }
+
+    /** A request for the batches from an offset on, which has been sent. */
+    private record Request(long from, RaftGroupMachine.Source.Reply reply) {}
+
+    private Request request(long from) {
+        return new Request(
+                from,
+                start(new ReplicaQuery.Records(
+                        partition.topicId(), partition.partition(), history, from, CHUNK_BYTES)));
+    }
+
+    private CopiedBatches records(Request request) throws IOException {
         return completed(
-                chunk(
-                        new ReplicaQuery.Records(
-                                partition.topicId(), partition.partition(), history, from, CHUNK_BYTES),
-                        from),
-                position -> new ReplicaQuery.BatchPart(partition.topicId(), partition.partition(), from, position));
+                chunk(await(request.reply), request.from),
+                position ->
+                        new ReplicaQuery.BatchPart(partition.topicId(), partition.partition(), request.from, position));
     }
 
     /** The valid batches of a replica that may be damaged. */
@@ -240,11 +266,11 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition, int histor
     private CopiedBatches validChunk(long from) throws IOException {
         IntFunction<ReplicaQuery> request = position ->
                 new ReplicaQuery.ValidRecords(partition.topicId(), partition.partition(), history, from, position);
-        return completed(chunk(request.apply(0), from), request);
+        return completed(chunk(query(request.apply(0)), from), request);
     }
 
-    private CopiedBatches chunk(ReplicaQuery request, long from) throws IOException {
-        var chunk = ByteBuffer.wrap(query(request));
+    private CopiedBatches chunk(byte[] reply, long from) throws IOException {
+        var chunk = ByteBuffer.wrap(reply);
         int crc = chunk.getInt();
         if (crc != Checksums.crc32c(chunk)) {
             throw new CopySourceException(
@@ -269,8 +295,16 @@ record CatchUp(RaftGroupMachine.Source source, PartitionId partition, int histor
     }
 
     private byte[] query(ReplicaQuery query) throws IOException {
+        return await(start(query));
+    }
+
+    private RaftGroupMachine.Source.Reply start(ReplicaQuery query) {
+        return source.start(RecordJson.toBytes(query));
+    }
+
+    private static byte[] await(RaftGroupMachine.Source.Reply reply) throws IOException {
         try {
-            return source.query(RecordJson.toBytes(query));
+            return reply.await();
         } catch (IOException e) {
             throw new UnreachableException(e);
         }

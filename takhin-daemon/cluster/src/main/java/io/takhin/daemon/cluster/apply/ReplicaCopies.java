@@ -52,24 +52,38 @@ public final class ReplicaCopies {
      * {@link NoRoomForCopyException}.
      */
     RaftGroupMachine.Source from(RaftGroupMachine.Source peer) {
-        return query -> {
-            if (ended) {
-                throw new IOException(ENDED);
+        return new RaftGroupMachine.Source() {
+            @Override
+            public byte[] query(byte[] query) throws IOException {
+                return start(query).await();
             }
-            var answer = peer.query(query);
-            // Shorter replies have no records.
-            if (answer.length >= BatchFormat.RECORDS) {
-                requireRoom(answer.length);
+
+            @Override
+            public Reply start(byte[] query) {
+                var reply = ended ? null : peer.start(query);
+                return () -> {
+                    if (reply == null || ended) {
+                        throw new IOException(ENDED);
+                    }
+                    return counted(reply.await());
+                };
             }
-            bytes.add(answer.length);
-            try {
-                limit.await(answer.length);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted", e);
-            }
-            return answer;
         };
+    }
+
+    private byte[] counted(byte[] answer) throws IOException {
+        // Shorter replies have no records.
+        if (answer.length >= BatchFormat.RECORDS) {
+            requireRoom(answer.length);
+        }
+        bytes.add(answer.length);
+        try {
+            limit.await(answer.length);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+        return answer;
     }
 
     /** Throws {@link NoRoomForCopyException} unless the reserve of free space remains after this many bytes. */
