@@ -1,3 +1,4 @@
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * The load of Kafka clients for training the daemon's AOT cache: records with each compression type, written to all
- * partitions of a topic and read back, followed by a number of single records.
+ * partitions of a topic and read back, followed by a number of single records, and by transactions.
  *
  * <p>Run from source: {@code java -cp 'lib/*' KafkaLoad.java BOOTSTRAP TOPIC [RECORDS_ONE_BY_ONE]}. Fails when records
  * are missing.
@@ -46,7 +47,8 @@ final class KafkaLoad {
             int records = Integer.parseInt(words[2]);
             inBulk(words[0], words[1], 2 * records);
             oneByOne(words[0], words[1], records);
-            sent += 3 * records;
+            inTransactions(words[0], words[1], records / 20);
+            sent += 3 * records + records / 20 * 2;
         }
         try (var consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", words[0]), new StringDeserializer(), new StringDeserializer())) {
@@ -69,6 +71,26 @@ final class KafkaLoad {
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < records; i++) {
                 producer.send(new ProducerRecord<>(topic, value));
+            }
+        }
+    }
+
+    /** Runs transactions that write to two partitions and commit an offset. */
+    private static void inTransactions(String bootstrap, String topic, int count) {
+        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "transactional.id", topic, "linger.ms", 0);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                var consumer = new KafkaConsumer<>(
+                        Map.<String, Object>of("bootstrap.servers", bootstrap, "group.id", topic),
+                        new StringDeserializer(),
+                        new StringDeserializer())) {
+            producer.initTransactions();
+            for (int i = 0; i < count; i++) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(topic, 0, "key", "value"));
+                producer.send(new ProducerRecord<>(topic, 1, "key", "value"));
+                producer.sendOffsetsToTransaction(
+                        Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(i)), consumer.groupMetadata());
+                producer.commitTransaction();
             }
         }
     }
