@@ -13,13 +13,11 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Measures the time from sending a record of 1 KiB to reading it: {@code EndToEnd BOOTSTRAP TOPIC RATE}, in records per
- * second. Prints the median and the 99th percentile of ten seconds in µs, after ten seconds that warm up the clients.
+ * Measures the time from sending a record of 1 KiB to reading it: {@code EndToEnd BOOTSTRAP TOPIC RATE SECONDS}, with
+ * the rate in records per second. Prints the median and the 99th percentile in µs. A first second, in which the clients
+ * connect, does not count.
  */
 final class EndToEnd {
-
-    private static final int SECONDS = 10;
-
     private EndToEnd() {}
 
     public static void main(String[] words) throws Exception {
@@ -36,9 +34,9 @@ final class EndToEnd {
             consumer.seekToEnd(partitions);
             partitions.forEach(consumer::position);
             long[] micros = {};
-            for (int round = 0; round < 2; round++) {
-                var sender = Thread.ofPlatform().daemon().start(() -> send(producer, topic, rate));
-                micros = read(consumer, rate * SECONDS);
+            for (int count : List.of(rate, rate * Integer.parseInt(words[3]))) {
+                var sender = Thread.ofPlatform().daemon().start(() -> send(producer, topic, rate, count));
+                micros = read(consumer, count);
                 sender.join();
             }
             Arrays.sort(micros);
@@ -47,9 +45,9 @@ final class EndToEnd {
     }
 
     /** Each record has the time for which it was scheduled, so that a stall counts for all delayed records. */
-    private static void send(KafkaProducer<byte[], byte[]> producer, String topic, int rate) {
+    private static void send(KafkaProducer<byte[], byte[]> producer, String topic, int rate, int count) {
         long start = System.nanoTime();
-        for (long n = 0; n < (long) rate * SECONDS; n++) {
+        for (long n = 0; n < count; n++) {
             long due = start + n * TimeUnit.SECONDS.toNanos(1) / rate;
             while (System.nanoTime() < due) {
                 LockSupport.parkNanos(1_000_000);

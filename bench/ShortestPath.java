@@ -28,7 +28,7 @@ import org.apache.kafka.common.requests.RequestUtils;
 
 /**
  * A lower bound for the cost of a write that is synced on a majority of three nodes and stored in partition logs.
- * {@code ShortestPath ID PORT DATA_GROUPS DIRECTORY} is one node, which serves one Kafka producer at a time.
+ * {@code ShortestPath ID PORT DATA_GROUPS DIRECTORY} is one node, which serves Kafka's producers.
  *
  * <p>One thread on each node handles an entry, in one buffer that is never copied. An entry has all requests that have
  * arrived. There are no elections, no validation and no consumers, and all partitions of a leader share a file.

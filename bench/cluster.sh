@@ -7,7 +7,7 @@ takhin_pids=() kafka_pids=() node_ids=(1 2 3)
 stop_clusters() {
   local pids=("${takhin_pids[@]}" "${kafka_pids[@]}") pid
   for pid in "${pids[@]}"; do kill -9 "$pid" 2>/dev/null || true; done
-  for pid in "${pids[@]}"; do timeout 30 tail --pid="$pid" -f /dev/null || true; done
+  for pid in "${pids[@]}"; do timeout 30 tail --pid="$pid" -s 0.02 -f /dev/null || true; done
   takhin_pids=() kafka_pids=()
 }
 
@@ -66,7 +66,7 @@ kafka_class() {
   exec "$java" -server -XX:+UseG1GC -Dlog4j2.configurationFile="$bench_root/bench/kafka/log4j2.properties" -cp "$kafka_lib/*" "$@"
 }
 
-# start_kafka PORT: three nodes, each broker and controller, listening on PORT+1 to 3; does not wait.
+# start_kafka PORT: three nodes, each broker and controller. Clients connect to PORT+1 to 3, the nodes to +11 to 13 and +21 to 23. Does not wait.
 start_kafka() {
   local id directory voters=''
   kafka_bootstrap=
@@ -82,7 +82,10 @@ process.roles=broker,controller
 node.id=$id
 controller.quorum.voters=$voters
 controller.listener.names=CONTROLLER
-listeners=PLAINTEXT://127.0.0.1:$(($1 + id)),CONTROLLER://127.0.0.1:$(($1 + 10 + id))
+inter.broker.listener.name=NODES
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,NODES:PLAINTEXT
+listeners=PLAINTEXT://127.0.0.1:$(($1 + id)),CONTROLLER://127.0.0.1:$(($1 + 10 + id)),NODES://127.0.0.1:$(($1 + 20 + id))
+log.segment.delete.delay.ms=1000
 log.dirs=$directory/data
 default.replication.factor=3
 min.insync.replicas=2
@@ -146,11 +149,36 @@ fill_page_cache() {
   cat "$bench_dir/fill" >/dev/null
 }
 
-# compile CLASS: a load generator of this directory
+# compile CLASS...: load generators of this directory
 compile() {
+  local sources=("${@/#/$bench_root/bench/}")
   mkdir -p "$bench_dir/classes"
-  "${java%/java}/javac" -d "$bench_dir/classes" -cp "$kafka_lib/*" "$bench_root/bench/$1.java"
+  "${java%/java}/javac" -proc:none -d "$bench_dir/classes" -cp "$kafka_lib/*" "${sources[@]/%/.java}"
 }
+
+# evict DIRECTORY...: removes the synced files below them from the page cache.
+evict() { find "$@" -type f -size +1M -exec dd if={} iflag=nocache count=0 status=none \; ; }
+
+# summarise TITLE FILE: prints "= TITLE", and the median and the range of each column.
+summarise() {
+  local column values
+  printf '= %-34s' "$1"
+  for ((column = 1; column <= $(head -n 1 "$2" | wc -w); column++)); do
+    values=$(cut -d ' ' -f $column "$2" | sort -g)
+    printf ' %.2f (%.2f to %.2f) ' "$(median <<<"$values")" "$(head -n 1 <<<"$values")" "$(tail -n 1 <<<"$values")"
+  done
+  echo
+}
+
+# ratios FILE FILE: divides each figure of the first by the same figure of the second.
+ratios() { paste -d ' ' "$1" "$2" | awk '{ for (i = 1; i <= NF / 2; i++) printf "%.3f%s", $i / ($(i + NF / 2) + 1e-9), i < NF / 2 ? " " : "\n" }'; }
+
+# use_groups GROUPS: for the nodes that start next. More than one data group also selects G1, as on the machines that have them by default.
+use_groups() {
+  export TAKHIN_RAFT_DATA_GROUPS=$1 TAKHIN_JAVA_OPTS=$given_java_opts
+  (($1 == 1)) || TAKHIN_JAVA_OPTS="-XX:+UseG1GC $given_java_opts"
+}
+given_java_opts=${TAKHIN_JAVA_OPTS:-}
 
 # load_tool BOOTSTRAP TOPIC RECORDS BYTES PROPERTY...: writes as fast as possible with Kafka's load tool, and prints its summary.
 # Fails unless all records were acknowledged, which the tool's exit code does not show.

@@ -1,134 +1,159 @@
 #!/usr/bin/env bash
-# Compares three warm nodes of takhin with three warm nodes of Apache Kafka on this machine, alternately: K T K T ...
-#   compare.sh [-r ROUNDS] [-m MIB] [-p PARTITIONS] [-n NODES] [-g GROUPS] [-s] [-b TAKHIN] [CASE...]    default: 5 rounds of 300 MiB, 6 partitions, 3 nodes, all cases
-#   -g GROUPS   the number of data groups. More than one also selects G1, as on the machines that have them by default
-#   -s          ShortestPath.java takes the place of takhin; only for the cases large-1k and java
+# Compares three warm nodes of takhin with three warm nodes of Apache Kafka on this machine. The clusters take turns.
+#   compare.sh [OPTION...] [CASE...]    default: all cases
+#   -r ROUNDS -m MIB -p PARTITIONS -n NODES    default: 5 rounds of 300 MiB, 6 partitions, 3 nodes
+#   -g GROUPS   the numbers of data groups, such as 1,3, with a cluster for each. More than one also selects G1
+#   -w SECONDS  ends the warm-up of each case after this time
+#   -s          ShortestPath.java takes turns too, in the cases capacity, java and large-1k
 #   -b TAKHIN   another version of takhin takes the place of Kafka, except in the cases spread, clients and tls
-# Cases: large-1k large-100      acks=all, idempotent, batches of 64 KiB, records of 1 KiB and 100 B
+# Cases: large-1k large-100      kcat with acks=all and idempotence, batches of 64 KiB, records of 1 KiB and 100 B
 #        default-1k default-100  the same with batches of 16 KiB, the default of Kafka's producer
-#        java                    large-1k by Kafka's load tool, whose own start counts
-#        producers               large-1k from four producers. A producer has at most five requests in flight to each leader
+#        java                    large-1k by Kafka's producer
+#        capacity                twice as much of large-1k by PreparedBatches.java, so that the nodes are the limit
+#        keyed                   half as much by Kafka's producer with its default settings, and a key for each record
 #        zstd                    large-1k, compressed
-#        synced-1k               large-1k, but Kafka also flushes each batch (flush.messages=1)
-#        transactions            large-1k with a commit every 100 ms, by Kafka's load tool, whose own start counts
-#        consume consume-one     reads records of 1 KiB from the start; the same from one partition, and so over one connection on both sides
+#        transaction             the median time of a transaction over three partitions with offsets, of one record, and their ratio
+#        consume consume-one     kcat reads four times as much from the page cache; the same from one partition, and so over one connection
 #        fan-out                 large-1k while three consumers read at the end of the log
-#        ack ack-synced          one record at a time: median and 99th percentile until it is acknowledged; Kafka flushes or not
-#        rate rate-synced        the same at 1000 records per second
-#        end-to-end              from sending a record of 1 KiB to reading it, at half the throughput of the slower side
+#        ack rate                the median and the 99th percentile until a record is acknowledged: one at a time, and at 1000 per second
+#        end-to-end              from sending a record of 1 KiB to reading it, at 1000 per second
+#        cold-read               the same while kcat reads a backlog that is not in the page cache
 #        trickle idle            CPU time of all nodes, in % of a core: at 200 records per second to 10 partitions, and without clients
+#        outage                  all nodes are killed and started at 1000 records per second: the longest wait of a record. Ends the warmth
 #        limits                  what no broker could exceed here: kcat against a sink that only acknowledges, and synced writes alone
 #        spread clients tls      the scripts of these names
-# In each case both sides are warmed until three rounds in a row have lowered the cost of neither by more than 5 %: the CPU time per MB, or the median latency.
-# In the last two rounds, the JIT compilers must also have used less than 10 % of each side's CPU time, unless there were 30 rounds.
-# The load comes from kcat, which needs no warm-up. The page cache is filled first, as on a machine that has been running for a day.
-# takhin syncs to disk before it acknowledges, Kafka only in the cases noted above. Prints each side's first round, every warm round, and the median
-# and the range of the ratios takhin / Kafka, and how much CPU time the host withheld meanwhile: above a few per cent, latencies mean little.
-# Needs kcat and about 40 GB of disk, to which no other process should write meanwhile.
+#        CASE:synced             Kafka also takes a turn as "synced", in which it flushes each batch of every topic, also of its coordinators
+#        CASE:disks              the same, and every sync takes 2 ms longer
+#        CASE:zones              the same, and a round trip between nodes takes 1 ms. Needs user namespaces, /dev/net/tun and iproute2
+# In each case all clusters are warmed until three rounds in a row have lowered the cost of none by more than 5 %: the CPU time per MB, or the median latency.
+# In the last two rounds, the JIT compilers must also have used less than 10 % of each cluster's CPU time, unless there were 30 rounds.
+# Prints each cluster's first round and every warm round. The lines with "=" have the medians and ranges, also of the ratios of each round.
+# The last line says how much CPU time the host withheld meanwhile: above a few per cent, latencies mean little.
+# Needs kcat, gcc and 50 GB of disk, to which no other process should write meanwhile.
 set -euo pipefail
 shopt -s inherit_errexit
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-source "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
+source "$bench_root/bench/cluster.sh"
+source "$bench_root/bench/cloud.sh"
 
-rounds=5 mib=300 partitions=6 before='' groups='' shortest=''
-while getopts r:m:p:n:g:sb: option; do
+arguments=("$@") rounds=5 mib=300 partitions=6 before='' shortest='' warm_seconds=1000000 groups=($(($(nproc) < 4 ? 1 : 3)))
+while getopts r:m:p:n:g:w:sb: option; do
   case $option in
     r) rounds=$OPTARG ;;
     m) mib=$OPTARG ;;
     p) partitions=$OPTARG ;;
     n) mapfile -t node_ids < <(seq "$OPTARG") ;;
-    g) groups=$OPTARG ;;
+    g) IFS=, read -ra groups <<<"$OPTARG" ;;
+    w) warm_seconds=$OPTARG ;;
     s) shortest=yes ;;
     b) before=$OPTARG ;;
     *) exit 2 ;;
   esac
 done
 shift $((OPTIND - 1))
-all=(large-1k large-100 default-1k default-100 java producers zstd synced-1k transactions consume consume-one fan-out ack ack-synced rate rate-synced end-to-end trickle idle limits spread clients tls)
+all=(java large-1k large-100 default-1k default-100 capacity keyed zstd transaction consume consume-one fan-out ack rate end-to-end cold-read trickle idle outage limits spread clients tls)
 cases=("$@")
 ((${#cases[@]})) || cases=("${all[@]}")
-for case in "${cases[@]}"; do [[ " ${all[*]} " == *" $case "* ]] || die "unknown case $case"; done
+for case in "${cases[@]}"; do [[ " ${all[*]} " == *" ${case%%:*} "* && $case =~ ^[^:]*(:synced|:disks|:zones)?$ ]] || die "unknown case $case"; done
 command -v kcat >/dev/null || die 'kcat is needed: apt-get install kcat'
 
-[[ ! $groups ]] || export TAKHIN_RAFT_DATA_GROUPS=$groups
-((${groups:-1} == 1)) || export TAKHIN_JAVA_OPTS="-XX:+UseG1GC ${TAKHIN_JAVA_OPTS:-}"
 "$takhin" version >/dev/null # builds if necessary
 kafka_jars
-compile Acknowledged
-compile EndToEnd
+if [[ ${cases[*]} == *:zones* && ! ${BENCH_OWN_NETWORK:-} ]]; then
+  cleanup
+  BENCH_OWN_NETWORK=yes exec unshare --map-root-user --net "${BASH_SOURCE[0]}" "${arguments[@]}"
+fi
+compile Acknowledged EndToEnd Numbers PreparedBatches ShortestPath Topics Transactions WarmClient Writes
+prepare_disks
 # Lines of random text, which zstd reduces to three quarters.
 head -c $((mib * 786432)) /dev/urandom | base64 -w 1024 >"$bench_dir/1k"
-[[ ${cases[*]} != *producers* ]] || split -n l/4 "$bench_dir/1k" "$bench_dir/quarter-"
 [[ ${cases[*]} != *-100* ]] || head -c $((mib * 786432)) /dev/urandom | base64 -w 100 >"$bench_dir/100"
 
-# topics SIDE OPTION...: uses Kafka's tool for both sides.
-topics() {
-  local -n bootstrap=$1_bootstrap
-  [[ ! $shortest || $1 == kafka ]] || return 0
-  (kafka_class -XX:TieredStopAtLevel=1 org.apache.kafka.tools.TopicCommand --bootstrap-server "$bootstrap" "${@:2}") >/dev/null
+# A side is a cluster, such as kafka or takhin3, or "synced", which is Kafka with another setting.
+declare -A port=([kafka]=28000) bootstrap=() pids=()
+clusters=() link_ports=(28011-28029)
+[[ $before ]] || clusters=(kafka)
+for count in "${groups[@]}"; do clusters+=(${before:+"before$count"} "takhin$count"); done
+for side in "${clusters[@]/kafka/}" "${groups[@]/#/shortest}"; do
+  [[ ! $side ]] || port[$side]=$((27000 + 30 * ${#port[@]})) link_ports+=("$((port[$side] + 1))-$((port[$side] + 9))")
+done
+[[ ! ${BENCH_OWN_NETWORK:-} ]] || prepare_links "${link_ports[@]}"
+
+coproc warm { kafka_class -Xmx512m -cp "$bench_dir/classes:$kafka_lib/*" WarmClient 2>>"$bench_dir/load.log"; }
+# Subshells can't use the descriptors of a coprocess, but copies of them.
+exec {to_client}>&"${warm[1]}" {from_client}<&"${warm[0]}"
+
+# client CLASS SIDE ARGUMENT...: runs a load generator in the warm JVM.
+client() {
+  local line=
+  echo "$1 ${bootstrap[$2]} ${*:3}" >&"$to_client"
+  while read -rt 900 -u "$from_client" line && [[ $line != 'done' && $line != failed ]]; do echo "$line"; done
+  [[ $line == 'done' ]] || { tail -n 30 "$bench_dir/load.log" | grep -v $'^\tat ' >&2; die "$1 has failed on $2"; }
 }
 
-start_shortest() {
+# admin SIDE ARGUMENT...: runs a command of takhin. The other sides have none.
+admin() { [[ $1 != takhin* && $1 != before* ]] || "$takhin" --bootstrap "127.0.0.1:$((port[$1] + 21))" "${@:2}" >/dev/null 2>"$bench_dir/admin.log" || die "$1: $(tail -n 3 "$bench_dir/admin.log")"; }
+
+start() { # SIDE
   local id
-  compile ShortestPath
-  takhin_bootstrap=127.0.0.1:27001
-  for id in 1 2 3; do
-    kafka_class -Xmx128m -cp "$bench_dir/classes:$kafka_lib/*" ShortestPath $id 27000 "${groups:-1}" "$bench_dir/n-$id" 2>"$bench_dir/log$id" &
-    takhin_pids[id]=$!
-    disown
-  done
+  takhin_pids=()
+  case $1 in
+    kafka)
+      LD_PRELOAD=$slow_sync start_kafka "${port[kafka]}"
+      bootstrap[kafka]=$kafka_bootstrap bootstrap[synced]=$kafka_bootstrap pids[kafka]=${kafka_pids[*]} pids[synced]=${kafka_pids[*]}
+      return
+      ;;
+    shortest*)
+      for id in 1 2 3; do
+        kafka_class -Xmx256m -cp "$bench_dir/classes:$kafka_lib/*" ShortestPath $id "${port[$1]}" "${1#shortest}" "$bench_dir/$1" 2>>"$bench_dir/log$id" &
+        takhin_pids[id]=$!
+        disown
+      done
+      takhin_bootstrap=127.0.0.1:$((port[$1] + 1))
+      sleep 2
+      ;;
+    *)
+      use_groups "${1//[a-z]/}"
+      LD_PRELOAD=$slow_sync takhin=$([[ $1 == before* ]] && echo "$before" || echo "$takhin") start_takhin "${port[$1]}"
+      ;;
+  esac
+  bootstrap[$1]=$takhin_bootstrap pids[$1]=${takhin_pids[*]}
 }
 
-start_both() {
-  if [[ $before ]]; then
-    takhin=$before start_takhin 28000
-    kafka_pids=("${takhin_pids[@]}") kafka_bootstrap=$takhin_bootstrap
-    "$before" wait ready --timeout 180s >/dev/null || die "$before did not become ready"
-  else
-    start_kafka 28000
-  fi
-  if [[ $shortest ]]; then
-    start_shortest
-  else
-    start_takhin 27000
-    "$takhin" wait ready --timeout 180s >/dev/null || { tail -n 5 "$bench_dir"/log? >&2; die "takhin did not become ready"; }
-  fi
-  local deadline=$((SECONDS + 120))
-  until topics kafka --create --topic ready --replication-factor 3 2>"$bench_dir/ready.log"; do
-    ((SECONDS < deadline)) || { tail -n 2 "$bench_dir/ready.log" >&2; die "Kafka did not become ready within 120 s"; }
+stop() { # SIDE...
+  local side
+  for side in "$@"; do
+    read -ra takhin_pids <<<"${pids[$side]:-}"
+    kafka_pids=() pids[$side]=''
+    stop_clusters
   done
-  fill_page_cache
+}
+trap 'kill ${link_pid:-} "$warm_PID" 2>/dev/null || true; stop "${!pids[@]}"; cleanup' EXIT
+
+# topic create|delete TOPIC: on all clusters. ShortestPath has every topic, and only appends to its files.
+topic() {
+  local side
+  for side in "${clusters[@]}"; do client Topics "$side" "$1" "$2" "$partitions"; done
+}
+clear_topic() {
+  topic delete "$1"
+  find "$bench_dir" -path '*/shortest*/records*' -exec truncate -s 0 {} +
+  sleep 3 # until the files are deleted
 }
 
 # The next functions take SIDE and CASE, which is also the name of the topic. kcat fails if a record is not acknowledged.
 write() {
-  local -n bootstrap=$1_bootstrap
-  local records=${records:-1k} batch=65536 codec=none
+  local records=1k batch=65536 codec=none
   [[ $2 != *-100 ]] || records=100
   [[ $2 != default-* ]] || batch=16384
   [[ $2 != zstd ]] || codec=zstd
-  kcat -P -b "$bootstrap" -t "$2" -l "$bench_dir/$records" -X acks=all -X enable.idempotence=true -X batch.size=$batch -X linger.ms=5 \
+  kcat -P -b "${bootstrap[$1]}" -t "$2" -l "$bench_dir/$records" -X acks=all -X enable.idempotence=true -X batch.size=$batch -X linger.ms=5 \
     -X compression.codec=$codec "${@:3}"
 }
 
-write_with_java() {
-  local -n bootstrap=$1_bootstrap
-  load_tool "$bootstrap" "$2" $((mib * 1024)) 1024 acks=all batch.size=65536 linger.ms=5
-}
-
-read_from() { # SIDE CASE OFFSET
-  local -n bootstrap=$1_bootstrap
+read_from() { # SIDE TOPIC OFFSET MIB
   # Without the large queue, kcat pauses for a second whenever it is full.
-  timeout 600 kcat -C -b "$bootstrap" -t "$2" -o "$3" -c $((mib * 1024)) -q -f '' -X queued.max.messages.kbytes=1048576 -X queued.min.messages=1000000
-}
-
-write_quarters() {
-  local quarter writer writers=()
-  for quarter in "$bench_dir"/quarter-*; do
-    records=${quarter##*/} write "$@" &
-    writers+=($!)
-  done
-  for writer in "${writers[@]}"; do wait "$writer"; done
+  timeout 600 kcat -C -b "${bootstrap[$1]}" -t "$2" -o "$3" -c $(($4 * 1024)) -q -f '' -X queued.max.messages.kbytes=1048576 -X queued.min.messages=1000000
 }
 
 fan_out() {
@@ -137,145 +162,217 @@ fan_out() {
   for reader in "${readers[@]}"; do wait "$reader"; done
 }
 
-# timed SIDE COMMAND...: prints the nodes' CPU time in ms per MB, MB/s, resident MiB per node, and voluntary context switches per MB.
+# The backlog is evicted before each pass.
+cold_read() {
+  local logs reader
+  mapfile -t logs < <(find "$bench_dir" -type d \( -path "$bench_dir/n${port[$1]}-*" -o -path "$bench_dir/$1?/*" \) -name 'backlog-*' -prune)
+  sync
+  touch "$bench_dir/reading"
+  while [[ -e $bench_dir/reading ]]; do
+    evict "${logs[@]}"
+    read_from "$1" backlog beginning $((4 * mib))
+  done &
+  reader=$!
+  client EndToEnd "$1" "$2" 1000 4
+  rm "$bench_dir/reading"
+  wait "$reader"
+}
+
+# Runs in this shell, because it changes the process ids. Numbers also reads the records back.
+outage() {
+  local topic=outage-$RANDOM to from wait longest=0 deadline=$((SECONDS + 180)) wrong
+  client Topics "$1" create "$topic" "$partitions"
+  mkfifo "$bench_dir/$topic"
+  exec {from}< <(kafka_class -Xmx256m -XX:TieredStopAtLevel=1 -cp "$bench_dir/classes:$kafka_lib/*" Numbers "${bootstrap[$1]}" "$topic" 1000 \
+    <"$bench_dir/$topic" 2>>"$bench_dir/load.log") {to}>"$bench_dir/$topic"
+  sleep 3
+  echo >&"$to" && read -ru "$from" wait
+  stop "$1"
+  start "$1" {to}>&-
+  until ((longest > 500 && wait > 0 && wait < 500)); do
+    ((SECONDS < deadline)) || die "$1 has not recovered within three minutes"
+    sleep 1
+    echo >&"$to" && read -ru "$from" wait
+    longest=$((wait > longest ? wait : longest))
+  done
+  exec {to}>&-
+  read -ru "$from" _ wrong
+  ((wrong == 0)) || die "$1 has $wrong records that failed, are missing or are out of order"
+  echo "$longest"
+}
+
+# timed SIDE MIB COMMAND...: prints the nodes' CPU time in ms per MB, MB/s, resident MiB per node, and voluntary context switches per MB.
 timed() {
-  local -n pids=$1_pids
   local cpu start
   sync
-  switches_of "${pids[@]}" >"$bench_dir/switches"
-  cpu=$(cpu_of "${pids[@]}") start=$(now_ms)
-  "${@:2}" >/dev/null
-  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${pids[@]}") - cpu)) -v mib="$mib" -v resident=$(($(resident_of "${pids[@]}") / ${#pids[@]})) \
+  switches_of "${nodes[@]}" >"$bench_dir/switches"
+  cpu=$(cpu_of "${nodes[@]}") start=$(now_ms)
+  "${@:3}" >/dev/null
+  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${nodes[@]}") - cpu)) -v mib="$2" -v resident=$(($(resident_of "${nodes[@]}") / ${#nodes[@]})) \
     'BEGIN { printf "%.2f %.1f %d ", cpu / mib, mib * 1000 / ms, resident / 1024 }'
-  switches_of "${pids[@]}" | awk -v mib="$mib" 'NR == FNR { before[$1] = $2; next } { sum += $2 - before[$1] } END { printf "%.1f\n", sum / mib }' "$bench_dir/switches" -
+  switches_of "${nodes[@]}" | awk -v mib="$2" 'NR == FNR { before[$1] = $2; next } { sum += $2 - before[$1] } END { printf "%.1f\n", sum / mib }' "$bench_dir/switches" -
 }
 
-# share_of_core SIDE COMMAND...: prints the nodes' CPU time in % of the command's duration, and resident MiB per node.
+# share_of_core COMMAND...: prints the nodes' CPU time in % of the command's duration, and resident MiB per node.
 share_of_core() {
-  local -n pids=$1_pids
   local cpu start
-  cpu=$(cpu_of "${pids[@]}") start=$(now_ms)
-  "${@:2}" >/dev/null
-  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${pids[@]}") - cpu)) -v resident=$(($(resident_of "${pids[@]}") / ${#pids[@]})) \
+  cpu=$(cpu_of "${nodes[@]}") start=$(now_ms)
+  "$@" >/dev/null
+  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${nodes[@]}") - cpu)) -v resident=$(($(resident_of "${nodes[@]}") / ${#nodes[@]})) \
     'BEGIN { printf "%.1f %d\n", cpu * 100 / ms, resident / 1024 }'
-}
-
-end_to_end() {
-  local -n bootstrap=$1_bootstrap
-  (kafka_class -Xmx512m -cp "$bench_dir/classes:$kafka_lib/*" EndToEnd "$bootstrap" "$2" "$half_rate") 2>>"$bench_dir/load.log"
 }
 
 # measure SIDE CASE: prints the figures of one round, the cost first.
 measure() {
-  local -n nodes=$1_pids
-  local readers=()
+  local nodes readers=() size=$((mib / 2))
+  read -ra nodes <<<"${pids[$1]}"
+  [[ $1 != synced ]] || client Topics kafka flush 1
+  [[ $1 != synced ]] || size=$((mib / 16 + 1)) # it is so much slower
   case $2 in
-    ack*) acknowledge "$1" "$2" 5000 1024 ;;
-    rate*) acknowledge "$1" "$2" 10000 100 1000 ;;
-    end-to-end) end_to_end "$1" "$2" ;;
-    trickle) share_of_core "$1" acknowledge "$1" "$2" 1500 100 200 ;;
-    idle) share_of_core "$1" sleep 10 ;;
-    transactions) produce "$1" "$2" 1024 "$mib" batch.size=65536 linger.ms=5 --transaction-duration-ms 100 | awk '{print $2, $1, $4}' ;;
-    java) timed "$1" write_with_java "$1" "$2" ;;
-    producers) timed "$1" write_quarters "$1" "$2" ;;
-    consume*) timed "$1" read_from "$1" "$2" beginning ;;
+    ack) client Acknowledged "$1" "$2" 1000 1024 ;;
+    rate) client Acknowledged "$1" "$2" 5000 100 1000 ;;
+    end-to-end) client EndToEnd "$1" "$2" 1000 10 ;;
+    cold-read) cold_read "$1" "$2" ;;
+    transaction) client Transactions "$1" "$2" 2 ;;
+    trickle) share_of_core client Acknowledged "$1" "$2" 1500 100 200 ;;
+    idle) share_of_core sleep 10 ;;
+    java) timed "$1" "$mib" client Writes "$1" "$2" "$mib" large ;;
+    keyed) timed "$1" $size client Writes "$1" "$2" $size keyed ;;
+    capacity) timed "$1" $((2 * mib)) client PreparedBatches "$1" "$2" $((2 * mib)) ;;
+    consume*)
+      sleep 1 # takhin would otherwise skip the verification of what it has just verified
+      timed "$1" $((4 * mib)) read_from "$1" "$2" beginning $((4 * mib))
+      ;;
     fan-out)
       for _ in 1 2 3; do
-        read_from "$1" "$2" end &
+        read_from "$1" "$2" end "$mib" &
         readers+=($!)
       done
       sleep 2 # until they have found the end
-      timed "$1" fan_out "$1" "$2"
+      timed "$1" "$mib" fan_out "$1" "$2"
       ;;
-    *) timed "$1" write "$1" "$2" ;;
+    outage)
+      outage "$1"
+      return
+      ;;
+    *) timed "$1" "$mib" write "$1" "$2" ;;
   esac
+  [[ $1 != synced ]] || client Topics kafka flush $((2 ** 63 - 1))
   require_running "${nodes[@]}"
 }
 
-row() { printf '%-14s %-7s %s\n' "$1" "${2/kafka/$other}" "$3"; }
+row() { printf '%-18s %-10s %s\n' "$@"; }
 
 # usage SIDE: the nodes' CPU time so far, and that of their compilers. compiling SIDE USAGE...: the compilers' share since then, in %.
-usage() {
-  local -n pids=$1_pids
-  echo "$(cpu_of "${pids[@]}") $(compilation_of "${pids[@]}")"
-}
+# shellcheck disable=SC2086 # a list of process ids
+usage() { echo "$(cpu_of ${pids[$1]}) $(compilation_of ${pids[$1]})"; }
 compiling() { usage "$1" | awk -v cpu="$2" -v compilers="$3" '{ printf "%d", ($2 - compilers) * 100 / ($1 - cpu + 1) }'; }
 
-# warm_up CASE: both sides get the same number of rounds, because a cost can stay level for some rounds and then fall again.
-warm_up() {
-  local side figures cost round used
-  local -A lowest=() flat=([kafka]=0 [takhin]=0) quiet=([kafka]=0 [takhin]=0) costs=()
-  for ((round = 1; flat[kafka] < 3 || flat[takhin] < 3 || quiet[kafka] < 2 || quiet[takhin] < 2; round++)); do
-    ((round <= 40)) || die "a cost is still falling after 40 rounds: ${costs[*]}"
-    for side in kafka takhin; do
-      read -ra used < <(usage $side)
-      figures=$(measure $side "$1")
-      cost=${figures%% *} costs[$side]+=" ${figures%% *}"
-      ((round > 1)) || row '  first' $side "$figures"
-      if ((round == 1)) || awk "BEGIN { exit !($cost < 0.95 * ${lowest[$side]}) }"; then
-        lowest[$side]=$cost flat[$side]=0
-      else
-        flat[$side]=$((flat[$side] + 1))
-      fi
-      # Idle nodes run their code too seldom to finish compiling it.
-      if [[ $1 == idle ]] || ((round > 30 || $(compiling $side "${used[@]}") < 10)); then
-        quiet[$side]=$((quiet[$side] + 1))
-      else
-        quiet[$side]=0
-      fi
-    done
-  done
-  for side in kafka takhin; do row '  warm-up' $side "${costs[$side]# }"; done
+make_room() { # CASE
+  (($(df --output=avail -BG "$bench_dir" | tr -dc 0-9) < 15)) && [[ $1 != consume* ]] || return 0
+  clear_topic "$1"
+  topic create "$1"
 }
 
-# Prints the median and the range of each column of a file.
-summarise() {
-  local column values
-  for ((column = 1; column <= $(head -n 1 "$1" | wc -w); column++)); do
-    values=$(cut -d ' ' -f $column "$1" | sort -g)
-    printf '%.2f (%.2f to %.2f)  ' "$(median <<<"$values")" "$(head -n 1 <<<"$values")" "$(tail -n 1 <<<"$values")"
+# warm_up CASE: all sides get the same number of rounds, because a cost can stay level for some rounds and then fall again.
+warm_up() {
+  local side figures cost round used is_warm=0 end=$((SECONDS + warm_seconds))
+  local -A lowest=() flat=() quiet=() costs=()
+  for ((round = 1; !is_warm && SECONDS < end; round++)); do
+    ((round <= 60)) || die "a cost is still falling after 60 rounds: ${costs[*]}"
+    make_room "$1"
+    is_warm=1
+    for side in "${sides[@]}"; do
+      # Kafka's other turn warms the same code.
+      [[ $side != synced ]] || ((round == 1)) || continue
+      read -ra used < <(usage "$side")
+      figures=$(measure "$side" "$1")
+      cost=${figures%% *} costs[$side]+=" ${figures%% *}"
+      ((round > 1)) || row '  first' "$side" "$figures"
+      flat[$side]=$((${flat[$side]:-0} + 1)) quiet[$side]=$((${quiet[$side]:-0} + 1))
+      if ((round == 1)) || awk "BEGIN { exit !($cost < 0.95 * ${lowest[$side]}) }"; then lowest[$side]=$cost flat[$side]=0; fi
+      # Idle nodes run their code too seldom to finish compiling it.
+      [[ $1 == idle ]] || ((round > 30 || $(compiling "$side" "${used[@]}") < 10)) || quiet[$side]=0
+      ((flat[$side] >= 3 && quiet[$side] >= 2)) || is_warm=0
+    done
   done
+  for side in "${sides[@]}"; do row '  warm-up' "$side" "${costs[$side]# }"; done
 }
 
 # The time that the host of a virtual machine has withheld, as the mean of all processors.
 stolen_ms() { awk '/^cpu / { ticks = $9 } /^cpu[0-9]/ { processors++ } END { printf "%.0f", ticks * 10 / processors }' /proc/stat; }
 
-compare() {
-  local case=$1 partitions=$partitions heads='CPU_ms/MB MB/s resident_MiB switches/MB' side flush round half_rate start stolen used
-  [[ $case != ack* && $case != rate* ]] || partitions=1 heads='p50_us p99_us'
-  [[ $case != consume-one ]] || partitions=1
-  [[ $case != end-to-end ]] || heads='p50_us p99_us'
-  [[ $case != trickle && $case != idle ]] || partitions=10 heads='CPU_% resident_MiB'
-  ((${#takhin_pids[@]})) || start_both
-  row "$case" '' "$heads"
-  for side in kafka takhin; do
-    flush=''
-    [[ $case != *synced* || $side != kafka ]] || flush=flush.messages=1
-    topics $side --create --topic "$case" --partitions "$partitions" --replication-factor 3 ${flush:+--config $flush}
-    [[ $case != consume* ]] || write $side "$case"
-  done
-  if [[ $case == end-to-end ]]; then
-    for side in kafka takhin; do write $side "$case"; done
-    half_rate=$(for side in kafka takhin; do timed $side write $side "$case"; done | awk '{printf "%d\n", $2 * 512}' | sort -n | sed -n 1p)
-    row '' '' "$half_rate records per second"
+heads_of() {
+  case $1 in
+    ack | rate | end-to-end | cold-read) echo p50_us p99_us ;;
+    transaction) echo transaction_ms record_ms ratio ;;
+    trickle | idle) echo CPU_% resident_MiB ;;
+    outage) echo ms ;;
+    *) echo CPU_ms/MB MB/s resident_MiB switches/MB ;;
+  esac
+}
+
+prepare() { # CASE CONDITION
+  local side
+  if [[ ! ${pids[${clusters[0]}]:-} ]]; then
+    for side in "${clusters[@]}"; do start "$side"; done
+    for side in "${clusters[@]}"; do admin "$side" wait in-sync --timeout 3m; done
+    sleep 15 # until Kafka has started, and the data groups have their final leaders
   fi
-  warm_up "$case"
-  : >"$bench_dir/ratios"
+  sides=("${clusters[@]}")
+  [[ ! $2 || $before ]] || sides+=(synced)
+  if [[ $shortest && ! $2 && $1 =~ ^(capacity|java|large-1k)$ ]]; then
+    for side in "${groups[@]/#/shortest}"; do
+      sides+=("$side")
+      [[ ${pids[$side]:-} ]] || start "$side"
+    done
+  fi
+  topic create "$1"
+  [[ $1 != cold-read ]] || topic create backlog
+  for side in "${clusters[@]}"; do
+    [[ $1 != consume* && $1 != cold-read ]] || client PreparedBatches "$side" "${1/cold-read/backlog}" $((4 * mib))
+  done
+}
+
+compare() {
+  local case=${1%%:*} condition=${1#"${1%%:*}"} partitions=$partitions sides side peer round start stolen used
+  [[ $case != ack && $case != rate && $case != consume-one ]] || partitions=1
+  [[ $case != trickle && $case != idle ]] || partitions=10
+  prepare "$case" "$condition"
+  row "$1" '' "$(heads_of "$case")"
+  # Code that runs once for each commit gets warm sooner without the delays.
+  [[ $case != transaction ]] || for side in "${clusters[@]}"; do client Transactions "$side" "$case" 10 >/dev/null; done
+  [[ ! $condition || $condition == :synced ]] || slow_disks yes
+  [[ $condition != :zones ]] || slow_links yes
+  [[ $case == outage ]] || warm_up "$case"
+  rm -f "$bench_dir"/figures-*
   start=$(now_ms) stolen=$(stolen_ms)
   for ((round = 1; round <= rounds; round++)); do
-    for side in kafka takhin; do
-      read -ra used < <(usage $side)
-      measure $side "$case" >"$bench_dir/$side"
-      row '' $side "$(<"$bench_dir/$side")  (compilers $(compiling $side "${used[@]}") %)"
+    make_room "$case"
+    for side in "${sides[@]}"; do
+      read -ra used < <(usage "$side")
+      [[ $case != outage ]] || used=(0 0)
+      measure "$side" "$case" >>"$bench_dir/figures-$side"
+      row '' "$side" "$(tail -n 1 "$bench_dir/figures-$side")  (compilers $(compiling "$side" "${used[@]}") %)"
     done
-    paste -d ' ' "$bench_dir/takhin" "$bench_dir/kafka" |
-      awk '{for (i = 1; i <= NF / 2; i++) printf "%.3f%s", $i / $(i + NF / 2), i < NF / 2 ? " " : "\n"}' >>"$bench_dir/ratios"
   done
-  # A replica that hangs would save its share of the CPU time.
-  [[ $shortest ]] || "$takhin" wait in-sync --timeout 10s >/dev/null || die 'a replica has not kept up'
-  row '' ratio "$(summarise "$bench_dir/ratios")"
-  row '' stolen "$((($(stolen_ms) - stolen) * 100 / ($(now_ms) - start))) % of the processors"
-  for side in kafka takhin; do topics $side --delete --topic "$case"; done
+  slow_disks no
+  [[ $condition != :zones ]] || slow_links no
+  for side in "${sides[@]}"; do
+    # A replica that hangs would save its share of the CPU time.
+    admin "$side" wait in-sync --timeout 10s
+    summarise "$1 $side" "$bench_dir/figures-$side"
+  done
+  for side in "${groups[@]/#/takhin}"; do
+    for peer in kafka synced "${side/takhin/before}" "${side/takhin/shortest}"; do
+      [[ -e $bench_dir/figures-$peer ]] || continue
+      ratios "$bench_dir/figures-$side" "$bench_dir/figures-$peer" >"$bench_dir/ratios"
+      summarise "$1 $side/$peer" "$bench_dir/ratios"
+    done
+  done
+  echo "= $1 stolen $((($(stolen_ms) - stolen) * 100 / ($(now_ms) - start))) % of the processors"
+  [[ $case != cold-read ]] || topic delete backlog
+  clear_topic "$case"
 }
 
 # Three writers stand for three nodes. Each writes every byte twice: synced in entries of 256 KiB over old content, and to a new file without a sync.
@@ -291,24 +388,23 @@ write_like_nodes() {
 }
 
 limits() {
-  local sink_bootstrap=unused none_pids=($$) sink disk
+  local nodes=($$) sink disk
+  bootstrap[sink]=unused
   row limits '' MB/s
   # librdkafka has a broker for tests, which runs in the client's process.
-  sink=$(timed none write sink large-1k -X test.mock.num.brokers=3 2>/dev/null | cut -d ' ' -f 2)
+  sink=$(timed sink "$mib" write sink large-1k -X test.mock.num.brokers=3 2>/dev/null | cut -d ' ' -f 2)
   write_like_nodes
   rm "$bench_dir"/partition-log?
-  disk=$(timed none write_like_nodes | cut -d ' ' -f 2)
+  disk=$(timed disk "$mib" write_like_nodes | cut -d ' ' -f 2)
   row '' sink "$sink"
   row '' disk "$disk"
   rm "$bench_dir"/*-log?
 }
 
-other=kafka
-[[ ! $before ]] || other=before
 for case in "${cases[@]}"; do
   case $case in
     spread | clients | tls)
-      stop_clusters
+      stop "${!pids[@]}"
       rm -rf "$bench_dir"/kafka? "$bench_dir"/n*-?
       "$bench_root/bench/$case.sh" -r "$rounds" -m "$mib"
       ;;

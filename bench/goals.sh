@@ -1,49 +1,71 @@
 #!/usr/bin/env bash
-# Prints takhin / Kafka beside the goals for speed and weight, in both configurations that are shipped: one data group with the serial
-# collector, as on fewer than four cores, and three data groups with G1.
-#   goals.sh [OPTION...]    the options are those of compare.sh, whose output goes to stderr
-# TAKHIN must be the program of a package, because its launcher sizes the heap; without it, one is built. Takes two hours on two cores.
+# Prints the table of README.md: takhin beside Kafka and the goals, in both configurations that are shipped. These are one data group with the
+# serial collector, as on fewer than four cores, and three data groups with G1.
+#   goals.sh [-q]    -q: the quick form, with three rounds, less data and a short warm-up
+# The output of compare.sh and copy.sh goes to stderr. TAKHIN must be the program of a package, because its launcher sizes the heap; without it, one is built.
 set -euo pipefail
 bench=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+case ${1:-} in
+  '') compare=(-r 5 -m 256 -w 100) copy=(-r 5 -m 10240) ;;
+  -q) compare=(-r 3 -m 128 -w 30) copy=(-r 3 -m 2048) ;;
+  *) echo 'usage: goals.sh [-q]' >&2 && exit 2 ;;
+esac
 if [[ -z ${TAKHIN:-} ]]; then
   "$bench/../packaging/build.sh" image >&2
   export TAKHIN=$bench/../target/package/app/bin/takhin
 fi
-results=$(mktemp -d)
-trap 'rm -rf "$results"' EXIT
+results=$(mktemp)
+trap 'rm "$results"' EXIT
 
-for groups in 3 1; do
-  "$bench/compare.sh" "$@" -g $groups large-1k java consume rate idle | tee "$results/$groups-3" >&2
-  "$bench/compare.sh" "$@" -g $groups -n 5 idle | tee "$results/$groups-5" >&2
-done
+{
+  "$bench/compare.sh" "${compare[@]}" -g 1,3 -s java large-1k capacity consume cold-read {keyed,transaction}:disks {keyed,transaction}:zones outage
+  "$bench/copy.sh" "${copy[@]}" -g 1,3
+} | tee "$results" >&2
 
-# goal TITLE CASE COLUMN least|most RATIO [NODES]. A latency says nothing if the host has withheld more than 10 % of the CPU time.
-goal() {
-  printf '| %s | at %s %s |' "$1" "$4" "$5"
-  for groups in 1 3; do
-    awk -v wanted="$2" -v at=$((4 * $3 - 2)) -v side="$4" -v goal="$5" '
-      /^[a-z]/ { current = $1 }
-      current == wanted && $1 == "ratio" { ratio = $at; range = $(at + 1) " to " $(at + 3) }
-      current == wanted && $1 == "stolen" { stolen = $2 }
-      END {
-        if (ratio !~ /^[0-9.]+$/ || ratio == 0) { print "no result of " wanted >"/dev/stderr"; exit 1 }
-        verdict = (side == "least" ? ratio >= goal : ratio <= goal) ? "" : ": missed"
-        printf " %s %s%s |", ratio, range, (wanted == "rate" && stolen > 10 ? ": invalid" : verdict)
-      }' "$results/$groups-${6:-3}"
-  done
-  echo
+# figure CASE SIDE COLUMN: prints the median and its range.
+figure() {
+  awk -v wanted="$1" -v side="$2" -v at=$((4 * $3)) '$1 == "=" && $2 == wanted && $3 == side { print $at, $(at + 1), "to", $(at + 3); found = 1 }
+    END { if (!found) { print "no result of " wanted " for " side >"/dev/stderr"; exit 1 } }' "$results"
 }
 
-printf '| takhin / Kafka | goal | one data group | three data groups |\n|---|---|---|---|\n'
-for client in 'Java client:java' kcat:large-1k; do
-  goal "writing, ${client%:*}: throughput" "${client#*:}" 2 least 1.2
-  goal 'CPU per MB' "${client#*:}" 1 most 0.8
-  goal 'voluntary context switches per MB' "${client#*:}" 4 most 1.0
-  goal 'resident memory' "${client#*:}" 3 most 0.5
+# row TITLE CASE COLUMN PEER UNIT [least|most GOAL]: the peer's figure, and takhin's ratio to it. Without a peer, takhin's own figure.
+row() {
+  local groups cell line="| $1 |"
+  cell=$(figure "$2" "${4:-kafka}" "$3" 2>/dev/null || figure "$2" "${4}1" "$3")
+  line+=" $(awk -v peer="$4" -v unit="$5" '{ if (peer) printf ($1 < 100 ? "%.3g %s" : "%.0f %s"), $1, unit }' <<<"$cell") |"
+  line+=" ${6:+at $6 $7} |"
+  for groups in 1 3; do
+    cell=$(figure "$2" "takhin$groups${4:+/$4}" "$3" 2>/dev/null || figure "$2" "takhin$groups/$4$groups" "$3")
+    [[ ! ${6:-} ]] || awk -v side="$6" -v goal="$7" '{ exit !(side == "least" ? $1 >= goal : $1 <= goal) }' <<<"$cell" || cell+=': **missed**'
+    line+=" $cell |"
+  done
+  echo "$line"
+}
+
+printf '| takhin ÷ peer | peer | goal | one data group | three data groups |\n|---|---|---|---|---|\n'
+row 'capacity for writing ÷ Kafka' capacity 2 kafka MB/s least 1.5
+row '… ÷ ShortestPath' capacity 2 shortest MB/s
+row 'CPU per MB at capacity ÷ Kafka' capacity 1 kafka ms
+row '… ÷ ShortestPath' capacity 1 shortest ms
+row 'CPU per MB, Java client ÷ Kafka' java 1 kafka ms most 0.6
+row 'throughput, Java client ÷ Kafka' java 2 kafka MB/s
+row 'CPU per MB, kcat ÷ Kafka' large-1k 1 kafka ms most 0.8
+row 'throughput, kcat ÷ Kafka' large-1k 2 kafka MB/s
+row 'reading a backlog: throughput ÷ Kafka' consume 2 kafka MB/s least 1.0
+row 'reading a backlog: CPU per MB ÷ Kafka' consume 1 kafka ms most 1.2
+row "the tail's p99 during a cold read ÷ Kafka" cold-read 2 kafka µs most 1.0
+for condition in 'disks:slow syncs' 'zones:slow syncs and zones'; do
+  name=${condition%%:*} title=${condition#*:} goal=()
+  [[ $name != disks ]] || goal=(least 1.0 least 5 most 6)
+  row "$title: throughput ÷ Kafka" "keyed:$name" 2 kafka MB/s "${goal[@]:0:2}"
+  row '… ÷ Kafka that syncs' "keyed:$name" 2 synced MB/s "${goal[@]:2:2}"
+  row "$title: one record ÷ Kafka" "transaction:$name" 2 kafka ms
+  row '… ÷ Kafka that syncs' "transaction:$name" 2 synced ms
+  row "$title: a transaction ÷ Kafka" "transaction:$name" 1 kafka ms
+  row '… ÷ Kafka that syncs' "transaction:$name" 1 synced ms
+  row "… ÷ one record of takhin" "transaction:$name" 3 '' '' "${goal[@]:4:2}"
 done
-goal 'reading from the start: throughput' consume 2 least 1.0
-goal 'p50 at 1,000 records per second' rate 1 most 1.2
-goal 'p99' rate 2 most 1.0
-goal 'resident memory after the load' idle 2 most 0.5
-goal 'CPU at rest, three nodes' idle 1 most 0.5
-goal 'five nodes' idle 1 most 0.5 5
+row 'copying to a new node ÷ `cp` with a sync' copy 1 cp MB/s least 0.5
+row 'the longest wait after a kill of all nodes ÷ Kafka' outage 1 kafka ms most 0.5
+row 'resident memory, Java client ÷ Kafka' java 3 kafka MiB most 0.5
+row '… at capacity' capacity 3 kafka MiB
