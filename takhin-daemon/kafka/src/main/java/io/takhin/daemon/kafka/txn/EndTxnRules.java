@@ -41,6 +41,9 @@ final class EndTxnRules {
         if (txn == null) {
             return new Verdict.Refuse(Errors.INVALID_PRODUCER_ID_MAPPING);
         }
+        if (txn.awaitsRotationTo(caller.id())) {
+            return new Verdict.Refuse(Errors.CONCURRENT_TRANSACTIONS);
+        }
         return version.supportsEpochBump()
                 ? withEpochBump(txn, caller, result, version, freshId, nowMs)
                 : withoutEpochBump(txn, caller, result, version, nowMs);

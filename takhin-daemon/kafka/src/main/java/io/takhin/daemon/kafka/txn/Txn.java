@@ -78,6 +78,14 @@ record Txn(
         return state == TransactionState.PREPARE_COMMIT || state == TransactionState.PREPARE_ABORT;
     }
 
+    /**
+     * Whether a producer id is the one that the response to EndTxn has announced, and that becomes valid when the
+     * markers are written (KAFKA-18660).
+     */
+    boolean awaitsRotationTo(long producerId) {
+        return preparing() && producerId != RecordBatch.NO_PRODUCER_ID && producer.nextId() == producerId;
+    }
+
     /** Whether an open transaction has exceeded its timeout. */
     boolean timedOut(long nowMs) {
         return state == TransactionState.ONGOING && startMs + timeoutMs < nowMs;

@@ -51,7 +51,7 @@ final class TxnMachine {
             return new Verdict.NeedsProducerId();
         }
         var current = txn.get();
-        if (!isKnown(current.producer(), caller)) {
+        if (!isKnown(current.producer(), caller) && !current.awaitsRotationTo(caller.id())) {
             return new Verdict.Refuse(Errors.PRODUCER_FENCED);
         }
         return switch (current.state()) {
@@ -108,6 +108,9 @@ final class TxnMachine {
      * Why a producer may not write in the transaction; NONE if it may. This is the check before an append (KIP-890).
      */
     static Errors refusal(@Nullable Txn txn, Caller caller) {
+        if (txn != null && txn.awaitsRotationTo(caller.id())) {
+            return Errors.CONCURRENT_TRANSACTIONS;
+        }
         if (txn == null || txn.producer().id() != caller.id()) {
             return Errors.INVALID_PRODUCER_ID_MAPPING;
         }

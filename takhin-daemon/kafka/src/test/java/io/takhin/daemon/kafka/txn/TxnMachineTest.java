@@ -7,6 +7,7 @@ import io.takhin.daemon.kafka.txn.TxnMachine.Caller;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TransactionResult;
@@ -84,6 +85,26 @@ class TxnMachineTest {
 
         // Then
         assertEquals(bumped.producer(), again.producer());
+    }
+
+    @Test
+    void letsAProducerWithItsNextIdWaitForTheMarkersOfItsLastEpoch() {
+        // Given
+        short last = Short.MAX_VALUE - 1;
+        var decided = change(EndTxnRules.decide(
+                at(last, TransactionState.ONGOING, NEW), new Caller(7, last), TransactionResult.COMMIT, NEW, 8, NOW));
+        var next = new Caller(8, (short) 0);
+
+        // When
+        var early = Stream.of(
+                TxnMachine.add(decided, next, ONE, NEW, NOW),
+                EndTxnRules.decide(decided, next, TransactionResult.ABORT, NEW, -1, NOW),
+                TxnMachine.init(decided, "x", 60_000, next, -1, NOW));
+        var later = TxnMachine.add(TxnMachine.completed(decided, NOW), next, ONE, NEW, NOW);
+
+        // Then
+        early.forEach(verdict -> assertEquals(Errors.CONCURRENT_TRANSACTIONS, refusal(verdict)));
+        assertEquals(TransactionState.ONGOING, change(later).state());
     }
 
     @Test
