@@ -142,6 +142,20 @@ class RecentReadsTest {
     }
 
     @Test
+    void anAppendHidesAnOverwriteForLessThan50Milliseconds() throws IOException {
+        // Given
+        var _ = read(0);
+
+        // When
+        damage(500);
+        TestStore.commit(store.log(topic), 0, TestStore.batch("later"));
+        store.time.advanceMs(50);
+
+        // Then
+        assertThrows(SegmentException.class, () -> read(0));
+    }
+
+    @Test
     void theReaderMeetsTheDamageThatWasFoundAhead() throws IOException {
         // Given
         damage(20L * TestStore.batch("v".repeat(10_000)).limit() + 500);

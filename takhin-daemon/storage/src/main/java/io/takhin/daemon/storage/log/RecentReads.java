@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * cache. Shared by all logs of a store. Thread-safe.
  *
  * <p>The invariant: a result equals that of {@link LogView#read} at the time of the call, and its batches were verified
- * within {@link #LIFETIME}. They are verified again if the attributes of their file show another change than growth.
+ * within {@link #LIFETIME} if their file is unchanged, or within {@link #GROWN_LIFETIME} if it has grown.
  */
 public final class RecentReads {
 
@@ -35,6 +35,12 @@ public final class RecentReads {
 
     /** Short enough for verified pages to stay in the page cache, so that the disk can't damage them. */
     static final Duration LIFETIME = Duration.ofSeconds(1);
+
+    /**
+     * The lifetime if the file has grown, because an append hides an earlier overwrite in the file's attributes. No
+     * longer than a response may take to be sent anyway.
+     */
+    static final Duration GROWN_LIFETIME = Duration.ofMillis(50);
 
     /** Verifying less than this costs no more than the bookkeeping. */
     static final int BYTES_MIN = 64 << 10;
@@ -68,8 +74,8 @@ public final class RecentReads {
         }
     }
 
-    /** A range, and the attributes that its file had before the verification. */
-    private record Verified(VerifiedRange range, BasicFileAttributes file) {}
+    /** A range, with the time and the attributes of its file before the verification. */
+    private record Verified(VerifiedRange range, long nanos, BasicFileAttributes file) {}
 
     /** {@code background} reads ahead. It may discard tasks, but must not throw. */
     public RecentReads(Executor background, LongSupplier nanoTime) {
@@ -124,11 +130,12 @@ public final class RecentReads {
     }
 
     /** Reads without {@code atLeastOneBatch}, so that the result suits all requests with this key. */
-    private static Optional<Verified> verify(LogView view, Key key, Read read) throws IOException {
+    private Optional<Verified> verify(LogView view, Key key, Read read) throws IOException {
         try {
+            long nanos = nanoTime.getAsLong();
             var file = attributes(view, key);
             var range = view.verify(new ReadRequest(key.offset, key.bytesMax, false, key.isolation));
-            read.result.complete(file.map(before -> new Verified(range, before)));
+            read.result.complete(file.map(before -> new Verified(range, nanos, before)));
         } finally {
             read.result.complete(Optional.empty());
         }
@@ -145,13 +152,14 @@ public final class RecentReads {
                 && (range.isFull() ? range.endOffset() <= end : range.endOffset() == end);
     }
 
-    /** Whether the file has not been replaced or overwritten. A file that has grown counts as unchanged. */
-    private static boolean isUnchanged(LogView view, Key key, Verified known) {
+    /** Whether the file has not been replaced or overwritten, as far as its attributes show. */
+    private boolean isUnchanged(LogView view, Key key, Verified known) {
         return attributes(view, key)
                 .filter(now -> Objects.equals(now.fileKey(), known.file.fileKey()))
                 .filter(now -> now.size() == known.file.size()
                         ? now.lastModifiedTime().equals(known.file.lastModifiedTime())
-                        : now.size() > known.file.size())
+                        : now.size() > known.file.size()
+                                && nanoTime.getAsLong() - known.nanos < GROWN_LIFETIME.toNanos())
                 .isPresent();
     }
 
@@ -179,7 +187,7 @@ public final class RecentReads {
         return view.result(range);
     }
 
-    private static void readAhead(Key key, Read read) {
+    private void readAhead(Key key, Read read) {
         var view = key.log.view();
         var request = new ReadRequest(key.offset, key.bytesMax, false, key.isolation);
         if (key(key.log, view, request, key.offset).equals(Optional.of(key))
