@@ -125,7 +125,7 @@ final class ResumableStream implements AutoCloseable {
             if (Thread.currentThread().isInterrupted() || !isLost(e)) {
                 throw e;
             }
-            notes.accept(e.error().message() + "; continuing at the next offset");
+            notes.accept(e.error().message() + "; reconnecting to read the remaining records");
             stream.close();
             stream = reopened(e);
             addRanges();
