@@ -16,7 +16,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * Writes numbered records of 1 KB to all partitions of an empty topic until its standard input ends, and reads them
  * back: {@code Numbers BOOTSTRAP TOPIC RATE}. For each line of input it prints the longest wait for an acknowledgement
  * since the line before, in ms. At the end it prints the numbers of records that were sent, and of those that failed,
- * are missing or are out of order.
+ * are missing or are out of order, and on a further line the longest wait since the last line of input.
  */
 final class Numbers {
     private static final AtomicLong LONGEST_NANOS = new AtomicLong();
@@ -48,6 +48,7 @@ final class Numbers {
         }
         long read = read(settings, words[1]);
         IO.println(sent + " " + (WRONG.get() + Math.abs(sent - read)));
+        IO.println(TimeUnit.NANOSECONDS.toMillis(LONGEST_NANOS.get()));
     }
 
     /** Each record has its offset as its number. */

@@ -1,5 +1,6 @@
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -13,8 +14,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Compares a transaction with one record: {@code Transactions BOOTSTRAP TOPIC SECONDS}. Each transaction writes a record
- * to three partitions and commits an offset, and the next one begins at once. Prints the median time of a transaction
- * and of a single record, in ms, and their ratio.
+ * to the same three partitions and commits an offset, and the next one begins at once. Prints the median time of a
+ * transaction and of a single record, in ms, and their ratio. Then prints the mean of a transaction, which includes the
+ * client's backoffs.
  */
 final class Transactions {
     private static final byte[] VALUE = new byte[1024];
@@ -30,9 +32,9 @@ final class Transactions {
                         Map.<String, Object>of("bootstrap.servers", words[0], "group.id", topic),
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
-            double recordMs = medianMs(nanos / 4, () -> plain.send(new ProducerRecord<>(topic, 0, null, VALUE)).get());
+            var records = timesMs(nanos / 4, () -> plain.send(new ProducerRecord<>(topic, 0, null, VALUE)).get());
             producer.initTransactions();
-            double transactionMs = medianMs(nanos * 3 / 4, () -> {
+            var transactions = timesMs(nanos * 3 / 4, () -> {
                 producer.beginTransaction();
                 for (int partition = 0; partition < 3; partition++) {
                     producer.send(new ProducerRecord<>(topic, partition, null, VALUE));
@@ -41,7 +43,9 @@ final class Transactions {
                 producer.commitTransaction();
                 return null;
             });
-            System.out.printf("%.2f %.2f %.2f%n", transactionMs, recordMs, transactionMs / recordMs);
+            double recordMs = records.get(records.size() / 2), transactionMs = transactions.get(transactions.size() / 2);
+            double meanMs = transactions.stream().mapToDouble(ms -> ms).average().orElseThrow();
+            System.out.printf(Locale.ROOT, "%.2f %.2f %.2f %.2f%n", transactionMs, recordMs, transactionMs / recordMs, meanMs);
         }
     }
 
@@ -49,15 +53,15 @@ final class Transactions {
         return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    /** Repeats a step for a time. The first run connects, and does not count. */
-    private static double medianMs(long nanos, Callable<?> step) throws Exception {
+    /** Repeats a step for a time, and returns the sorted durations. The first run connects, and does not count. */
+    private static List<Double> timesMs(long nanos, Callable<?> step) throws Exception {
         step.call();
-        List<Long> times = new ArrayList<>();
+        List<Double> times = new ArrayList<>();
         for (long end = System.nanoTime() + nanos, start; (start = System.nanoTime()) < end; ) {
             step.call();
-            times.add(System.nanoTime() - start);
+            times.add((System.nanoTime() - start) / 1e6);
         }
         times.sort(null);
-        return times.get(times.size() / 2) / 1e6;
+        return times;
     }
 }

@@ -20,7 +20,7 @@
 #        cold-read               the same while kcat reads a backlog that is not in the page cache
 #        trickle idle            CPU time of all nodes, in % of a core: at 200 records per second to 10 partitions, and without clients
 #        outage                  all nodes are killed and started at 1000 records per second: the longest wait of a record. Ends the warmth
-#        limits                  what no broker could exceed here: kcat against a sink that only acknowledges, and synced writes alone
+#        limits                  the limits of this machine: kcat against a sink that only acknowledges, and synced writes alone
 #        spread clients tls      the scripts of these names
 #        CASE:synced             Kafka also takes a turn as "synced", in which it flushes each batch of every topic, also of its coordinators
 #        CASE:disks              the same, and every sync takes 2 ms longer
@@ -29,7 +29,7 @@
 # In the last two rounds, the JIT compilers must also have used less than 10 % of each cluster's CPU time, unless there were 30 rounds.
 # Prints each cluster's first round and every warm round. The lines with "=" have the medians and ranges, also of the ratios of each round.
 # The last line says how much CPU time the host withheld meanwhile: above a few per cent, latencies mean little.
-# Needs kcat, gcc and 50 GB of disk, to which no other process should write meanwhile.
+# A MB has 1,048,576 bytes, as in Kafka's tools. Needs kcat, gcc and 50 GB of disk, to which no other process should write meanwhile.
 set -euo pipefail
 shopt -s inherit_errexit
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -164,18 +164,22 @@ fan_out() {
 
 # The backlog is evicted before each pass.
 cold_read() {
-  local logs reader
+  local logs reader figures start
   mapfile -t logs < <(find "$bench_dir" -type d \( -path "$bench_dir/n${port[$1]}-*" -o -path "$bench_dir/$1?/*" \) -name 'backlog-*' -prune)
+  ((${#logs[@]})) || die "the backlog of $1 is not on disk"
   sync
   touch "$bench_dir/reading"
+  start=$(now_ms)
   while [[ -e $bench_dir/reading ]]; do
     evict "${logs[@]}"
     read_from "$1" backlog beginning $((4 * mib))
-  done &
+    echo
+  done >"$bench_dir/passes" &
   reader=$!
-  client EndToEnd "$1" "$2" 1000 4
+  figures=$(client EndToEnd "$1" "$2" 1000 4)
   rm "$bench_dir/reading"
   wait "$reader"
+  echo "$figures $(($(wc -l <"$bench_dir/passes") * 4 * mib * 1000 / ($(now_ms) - start)))"
 }
 
 # Runs in this shell, because it changes the process ids. Numbers also reads the records back.
@@ -198,17 +202,20 @@ outage() {
   exec {to}>&-
   read -ru "$from" _ wrong
   ((wrong == 0)) || die "$1 has $wrong records that failed, are missing or are out of order"
-  echo "$longest"
+  read -ru "$from" wait # of a partition that has recovered later
+  echo $((wait > longest ? wait : longest))
 }
 
 # timed SIDE MIB COMMAND...: prints the nodes' CPU time in ms per MB, MB/s, resident MiB per node, and voluntary context switches per MB.
 timed() {
-  local cpu start
+  local cpu start ms
   sync
   switches_of "${nodes[@]}" >"$bench_dir/switches"
   cpu=$(cpu_of "${nodes[@]}") start=$(now_ms)
   "${@:3}" >/dev/null
-  awk -v ms=$(($(now_ms) - start)) -v cpu=$(($(cpu_of "${nodes[@]}") - cpu)) -v mib="$2" -v resident=$(($(resident_of "${nodes[@]}") / ${#nodes[@]})) \
+  ms=$(($(now_ms) - start))
+  [[ $3 == read_from ]] || sleep 0.3 # takhin's third replica writes after the acknowledgement
+  awk -v ms=$ms -v cpu=$(($(cpu_of "${nodes[@]}") - cpu)) -v mib="$2" -v resident=$(($(resident_of "${nodes[@]}") / ${#nodes[@]})) \
     'BEGIN { printf "%.2f %.1f %d ", cpu / mib, mib * 1000 / ms, resident / 1024 }'
   switches_of "${nodes[@]}" | awk -v mib="$2" 'NR == FNR { before[$1] = $2; next } { sum += $2 - before[$1] } END { printf "%.1f\n", sum / mib }' "$bench_dir/switches" -
 }
@@ -297,6 +304,7 @@ warm_up() {
     done
   done
   for side in "${sides[@]}"; do row '  warm-up' "$side" "${costs[$side]# }"; done
+  ((is_warm)) || echo "= $1$condition warm-up ended by its time limit"
 }
 
 # The time that the host of a virtual machine has withheld, as the mean of all processors.
@@ -304,8 +312,9 @@ stolen_ms() { awk '/^cpu / { ticks = $9 } /^cpu[0-9]/ { processors++ } END { pri
 
 heads_of() {
   case $1 in
-    ack | rate | end-to-end | cold-read) echo p50_us p99_us ;;
-    transaction) echo transaction_ms record_ms ratio ;;
+    ack | rate | end-to-end) echo p50_us p99_us ;;
+    cold-read) echo p50_us p99_us backlog_MB/s ;;
+    transaction) echo transaction_ms record_ms ratio mean_ms ;;
     trickle | idle) echo CPU_% resident_MiB ;;
     outage) echo ms ;;
     *) echo CPU_ms/MB MB/s resident_MiB switches/MB ;;

@@ -30,7 +30,7 @@ speed() {
   evict "$bench_dir"/n27000-?/logs
   start=$(now_ms)
   "$@"
-  echo $((mib * 1048576 / 1000 / ($(now_ms) - start)))
+  echo $((mib * 1000 / ($(now_ms) - start)))
 }
 
 copy_files() {

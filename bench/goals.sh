@@ -6,7 +6,7 @@
 set -euo pipefail
 bench=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 case ${1:-} in
-  '') compare=(-r 5 -m 256 -w 100) copy=(-r 5 -m 10240) ;;
+  '') compare=(-r 5 -m 256 -w 300) copy=(-r 5 -m 10240) ;;
   -q) compare=(-r 3 -m 128 -w 30) copy=(-r 3 -m 2048) ;;
   *) echo 'usage: goals.sh [-q]' >&2 && exit 2 ;;
 esac
@@ -31,8 +31,8 @@ figure() {
 # row TITLE CASE COLUMN PEER UNIT [least|most GOAL]: the peer's figure, and takhin's ratio to it. Without a peer, takhin's own figure.
 row() {
   local groups cell line="| $1 |"
-  cell=$(figure "$2" "${4:-kafka}" "$3" 2>/dev/null || figure "$2" "${4}1" "$3")
-  line+=" $(awk -v peer="$4" -v unit="$5" '{ if (peer) printf ($1 < 100 ? "%.3g %s" : "%.0f %s"), $1, unit }' <<<"$cell") |"
+  cell=$(figure "$2" "${4:-kafka}" "$3" 2>/dev/null || { figure "$2" "${4}1" "$3" && figure "$2" "${4}3" "$3"; })
+  line+=" $(awk -v peer="$4" -v unit="$5" 'peer { printf ($1 < 100 ? "%s%.3g" : "%s%.0f"), (NR > 1 ? ", " : ""), $1 } END { printf " %s", unit }' <<<"$cell") |"
   line+=" ${6:+at $6 $7} |"
   for groups in 1 3; do
     cell=$(figure "$2" "takhin$groups${4:+/$4}" "$3" 2>/dev/null || figure "$2" "takhin$groups/$4$groups" "$3")
@@ -54,6 +54,7 @@ row 'throughput, kcat ÷ Kafka' large-1k 2 kafka MB/s
 row 'reading a backlog: throughput ÷ Kafka' consume 2 kafka MB/s least 1.0
 row 'reading a backlog: CPU per MB ÷ Kafka' consume 1 kafka ms most 1.2
 row "the tail's p99 during a cold read ÷ Kafka" cold-read 2 kafka µs most 1.0
+row '… the speed of that read ÷ Kafka' cold-read 3 kafka MB/s
 for condition in 'disks:slow syncs' 'zones:slow syncs and zones'; do
   name=${condition%%:*} title=${condition#*:} goal=()
   [[ $name != disks ]] || goal=(least 1.0 least 5 most 6)
@@ -65,7 +66,9 @@ for condition in 'disks:slow syncs' 'zones:slow syncs and zones'; do
   row '… ÷ Kafka that syncs' "transaction:$name" 1 synced ms
   row "… ÷ one record of takhin" "transaction:$name" 3 '' '' "${goal[@]:4:2}"
 done
-row 'copying to a new node ÷ `cp` with a sync' copy 1 cp MB/s least 0.5
+row 'copying to a new node, unthrottled ÷ `cp` with a sync' copy 1 cp MB/s least 0.5
 row 'the longest wait after a kill of all nodes ÷ Kafka' outage 1 kafka ms most 0.5
 row 'resident memory, Java client ÷ Kafka' java 3 kafka MiB most 0.5
 row '… at capacity' capacity 3 kafka MiB
+awk '$1 == "=" && $3 == "warm-up" { cut = cut " " $2 } $1 == "=" && $3 == "stolen" && $4 > stolen { stolen = $4 }
+  END { printf "\nThe host withheld at most %d %% of the CPU time.%s\n", stolen, cut ? " The time limit ended the warm-up of:" cut : "" }' "$results"
