@@ -50,6 +50,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -103,6 +104,9 @@ public final class FakeBackend implements Backend {
 
     /** Whether reads go to an empty replica, although the status is that of the leader. */
     public volatile boolean readsLag;
+
+    /** Opens with the first read that lags. */
+    final CountDownLatch lagged = new CountDownLatch(1);
 
     /** What reads report as expired. */
     public volatile Expirations expirations = Expirations.NONE;
@@ -232,6 +236,7 @@ public final class FakeBackend implements Backend {
     @Override
     public CompletableFuture<Outcome<ReadResult>> read(PartitionId partition, ReadRequest request) {
         if (readsLag) {
+            lagged.countDown();
             return done(
                     new FakeLog().read(new ReadRequest(0, request.bytesMax(), true, request.isolation()), expirations));
         }

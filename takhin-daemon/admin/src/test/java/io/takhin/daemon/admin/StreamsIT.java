@@ -275,6 +275,23 @@ class StreamsIT {
     }
 
     @Test
+    void readsToItsEndAlthoughALaggingReplicaLeavesWithoutASignal() throws InterruptedException {
+        // Given
+        admin.topic("orders", 1);
+        put("orders", 0, Batches.of("a", "b"));
+        admin.backend.readsLag = true;
+
+        try (var stream = consume("orders", "start", "end")) {
+            // When
+            assertTrue(admin.backend.lagged.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            admin.backend.readsLag = false;
+
+            // Then
+            assertEquals(List.of("a", "b"), values(stream));
+        }
+    }
+
+    @Test
     void rejectsAMissingTopicOrWaitsForIt() {
         // When
         var missing = error(() -> consume("orders", "start", null).close());

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -88,7 +89,7 @@ final class ConsumeSession {
                     enqueue(cursor);
                 }
             }
-            serve(open, check);
+            serve(pinned.cursors(), open, check);
             out.send(new ConsumeMessage.Ended());
         } finally {
             subscriptions.forEach(Subscription::close);
@@ -149,8 +150,8 @@ final class ConsumeSession {
         }
     }
 
-    private void serve(int cursors, Runnable check) throws IOException, InterruptedException {
-        int open = cursors;
+    private void serve(List<Cursor> cursors, int unfinished, Runnable check) throws IOException, InterruptedException {
+        int open = unfinished;
         while (open > 0) {
             var cursor = ready.poll(Streams.ALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             access.require();
@@ -158,6 +159,10 @@ final class ConsumeSession {
             if (cursor == null) {
                 out.send(new ConsumeMessage.Alive());
                 out.flush();
+                // The records before an end offset exist. A lagging replica may leave this node without a signal.
+                cursors.stream()
+                        .filter(waiting -> !waiting.done() && waiting.endExclusive != Long.MAX_VALUE)
+                        .forEach(this::enqueue);
                 continue;
             }
             cursor.dequeued();
