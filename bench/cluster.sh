@@ -143,7 +143,11 @@ switches_of() {
 
 median() { sort -g | awk '{v[NR]=$1} END{if (NR) print NR % 2 ? v[(NR+1)/2] : (v[NR/2] + v[NR/2+1]) / 2}'; }
 
-# A virtual machine may have to request free pages from its host, unless they have been in use before.
+# touch_memory MIB: uses this much memory and frees it. A virtual machine may return pages to its host when they have been free for
+# some seconds, and requesting them again can cost more CPU time than everything else that a write does.
+touch_memory() { dd if=/dev/zero of=/dev/null bs="$1M" count=1 iflag=fullblock status=none; }
+
+# The same for a host that keeps the pages, once for a whole run.
 fill_page_cache() {
   [[ -e $bench_dir/fill ]] || truncate -s "$(awk '/^MemAvailable/{print int($2 * 0.9)}' /proc/meminfo)K" "$bench_dir/fill"
   cat "$bench_dir/fill" >/dev/null

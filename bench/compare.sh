@@ -210,6 +210,7 @@ outage() {
 timed() {
   local cpu start ms
   sync
+  [[ $3 == read_from ]] || touch_memory $((4 * $2))
   switches_of "${nodes[@]}" >"$bench_dir/switches"
   cpu=$(cpu_of "${nodes[@]}") start=$(now_ms)
   "${@:3}" >/dev/null

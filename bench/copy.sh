@@ -28,6 +28,7 @@ speed() {
   local start
   sync
   evict "$bench_dir"/n27000-?/logs
+  touch_memory $((mib < 2048 ? 2 * mib : 4096))
   start=$(now_ms)
   "$@"
   echo $((mib * 1000 / ($(now_ms) - start)))
