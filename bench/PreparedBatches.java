@@ -85,14 +85,13 @@ final class PreparedBatches {
 
     /** A node refuses the first requests while it allocates a block of ids. */
     private static long producerId(SocketChannel node) throws Exception {
-        for (int attempt = 1; ; attempt++) {
+        var id = new AtomicLong();
+        Await.until("a producer id", () -> {
             var reply = (InitProducerIdResponseData) call(node, INIT, new InitProducerIdRequestData().setTransactionalId(null));
-            if (reply.errorCode() == 0 || attempt == 100) {
-                Errors.forCode(reply.errorCode()).maybeThrow();
-                return reply.producerId();
-            }
-            Thread.sleep(100);
-        }
+            id.set(reply.producerId());
+            return reply.errorCode() == Errors.NONE.code();
+        });
+        return id.get();
     }
 
     private static ProduceRequestData.PartitionProduceData batch(int partition, long producerId) {

@@ -7,6 +7,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -20,6 +21,8 @@ import org.apache.kafka.common.config.ConfigResource;
  * </pre>
  */
 final class Topics {
+    private static final String FLUSH = "log.flush.interval.messages";
+
     private Topics() {}
 
     public static void main(String[] words) throws Exception {
@@ -36,20 +39,20 @@ final class Topics {
     private static void create(Admin admin, String topic, int partitions) throws Exception {
         admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 3).configs(Map.of("file.delete.delay.ms", "1000")))).all().get();
         var ends = IntStream.range(0, partitions).boxed().collect(Collectors.toMap(n -> new TopicPartition(topic, n), _ -> OffsetSpec.latest()));
-        for (int attempt = 1; ; attempt++) {
-            Thread.sleep(200); // until the other nodes know the topic
-            if (admin.listOffsets(ends).all().toCompletionStage().handle((_, failure) -> failure == null).toCompletableFuture().get()) {
-                return;
-            }
-            if (attempt == 100) {
-                throw new IllegalStateException("topic " + topic + " has no leaders");
-            }
-        }
+        Await.until("the leaders of " + topic, () -> succeeds(admin.listOffsets(ends).all()));
+    }
+
+    private static boolean succeeds(KafkaFuture<?> request) {
+        return request.toCompletionStage().handle((_, failure) -> failure == null).toCompletableFuture().join();
     }
 
     private static void flush(Admin admin, String messages) throws Exception {
-        var set = new AlterConfigOp(new ConfigEntry("log.flush.interval.messages", messages), AlterConfigOp.OpType.SET);
+        var set = new AlterConfigOp(new ConfigEntry(FLUSH, messages), AlterConfigOp.OpType.SET);
         admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(set))).all().get();
-        Thread.sleep(1000); // until all brokers have applied it
+        var brokers = admin.describeCluster().nodes().get().stream()
+                .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
+                .toList();
+        Await.until(FLUSH + " on all brokers", () -> admin.describeConfigs(brokers).all().get().values().stream()
+                .allMatch(config -> messages.equals(config.get(FLUSH).value())));
     }
 }

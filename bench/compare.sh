@@ -63,7 +63,7 @@ if [[ ${cases[*]} == *:zones* && ! ${BENCH_OWN_NETWORK:-} ]]; then
   cleanup
   BENCH_OWN_NETWORK=yes exec unshare --map-root-user --net "${BASH_SOURCE[0]}" "${arguments[@]}"
 fi
-compile Acknowledged EndToEnd Numbers PreparedBatches ShortestPath Topics Transactions WarmClient Writes
+compile Acknowledged Await EndToEnd Numbers PreparedBatches ShortestPath Topics Transactions WarmClient Writes
 prepare_disks
 # Lines of random text, which zstd reduces to three quarters.
 head -c $((mib * 786432)) /dev/urandom | base64 -w 1024 >"$bench_dir/1k"

@@ -17,7 +17,7 @@ while getopts r:m:g: option; do
 done
 "$takhin" version >/dev/null # builds if necessary
 kafka_jars
-compile PreparedBatches
+compile Await PreparedBatches
 export TAKHIN_RAFT_COPY_BYTES_PER_SECOND=0B
 node_ids=(1 2)
 
