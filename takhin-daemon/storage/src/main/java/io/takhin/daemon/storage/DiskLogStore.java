@@ -53,7 +53,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -84,7 +84,6 @@ public final class DiskLogStore implements ReplicaStore {
     private static final Logger LOG = LoggerFactory.getLogger(DiskLogStore.class);
 
     private static final int BACKGROUND_THREADS = 3;
-    private static final int READ_AHEAD_QUEUED_MAX = 256;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final Map<PartitionId, LogSlot> logs = new ConcurrentHashMap<>();
@@ -96,7 +95,7 @@ public final class DiskLogStore implements ReplicaStore {
     private @Nullable Map<PartitionId, Path> leftovers;
 
     private final ScheduledExecutorService background;
-    private final ThreadPoolExecutor readAhead = readAheadThreads();
+    private final ExecutorService readAhead = RecentReads.threads();
     private final SharedSyncs sync;
     private final StoreParts parts;
     private final LogDirectories directories;
@@ -159,21 +158,6 @@ public final class DiskLogStore implements ReplicaStore {
         this.compactor = new Compactor(options, time);
         this.maintenance = new LogMaintenance(parts, logs.values(), compactor);
         rules.follow(() -> logs.values().forEach(LogSlot::reconfigure));
-    }
-
-    /** The threads start on demand. A reader verifies a range itself if its task is discarded or still queued. */
-    private static ThreadPoolExecutor readAheadThreads() {
-        int count = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 32);
-        var threads = new ThreadPoolExecutor(
-                count,
-                count,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(READ_AHEAD_QUEUED_MAX),
-                Thread.ofPlatform().daemon().name("takhin-read-ahead-", 0).factory(),
-                new ThreadPoolExecutor.DiscardPolicy());
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
     }
 
     private static IntUnaryOperator openMax(ProcessLimits limits, MemoryBudget memory) {

@@ -142,14 +142,13 @@ class RecentReadsTest {
     }
 
     @Test
-    void anAppendHidesAnOverwriteForLessThan50Milliseconds() throws IOException {
+    void anAppendDoesNotHideAnOverwrite() throws IOException {
         // Given
         var _ = read(0);
 
         // When
         damage(500);
         TestStore.commit(store.log(topic), 0, TestStore.batch("later"));
-        store.time.advanceMs(50);
 
         // Then
         assertThrows(SegmentException.class, () -> read(0));

@@ -16,6 +16,10 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -27,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * cache. Shared by all logs of a store. Thread-safe.
  *
  * <p>The invariant: a result equals that of {@link LogView#read} at the time of the call, and its batches were verified
- * within {@link #LIFETIME} if their file is unchanged, or within {@link #GROWN_LIFETIME} if it has grown.
+ * within {@link #LIFETIME} and after the last change of their file. An append counts as a change, because it hides an
+ * earlier overwrite in the file's attributes.
  */
 public final class RecentReads {
 
@@ -36,16 +41,13 @@ public final class RecentReads {
     /** Short enough for verified pages to stay in the page cache, so that the disk can't damage them. */
     static final Duration LIFETIME = Duration.ofSeconds(1);
 
-    /**
-     * The lifetime if the file has grown, because an append hides an earlier overwrite in the file's attributes. No
-     * longer than a response may take to be sent anyway.
-     */
-    static final Duration GROWN_LIFETIME = Duration.ofMillis(50);
-
     /** Verifying less than this costs no more than the bookkeeping. */
     static final int BYTES_MIN = 64 << 10;
 
+    /** Beyond this many reads within the lifetime, the oldest are verified again if they are requested. */
     private static final int READS_MAX = 4096;
+
+    private static final int QUEUED_MAX = 256;
 
     private final Executor background;
     private final LongSupplier nanoTime;
@@ -74,13 +76,31 @@ public final class RecentReads {
         }
     }
 
-    /** A range, with the time and the attributes of its file before the verification. */
-    private record Verified(VerifiedRange range, long nanos, BasicFileAttributes file) {}
+    /** A range, and the attributes that its file had before the verification. */
+    private record Verified(VerifiedRange range, BasicFileAttributes file) {}
 
     /** {@code background} reads ahead. It may discard tasks, but must not throw. */
     public RecentReads(Executor background, LongSupplier nanoTime) {
         this.background = background;
         this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Creates threads for reading ahead, which start on demand. A reader verifies a range itself if its task is
+     * discarded or still queued.
+     */
+    public static ExecutorService threads() {
+        int count = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 32);
+        var threads = new ThreadPoolExecutor(
+                count,
+                count,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(QUEUED_MAX),
+                Thread.ofPlatform().daemon().name("takhin-read-ahead-", 0).factory(),
+                new ThreadPoolExecutor.DiscardPolicy());
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
     }
 
     /** Reads as {@link LogView#read} within {@link Log#read}. Waits if another thread is verifying the same batches. */
@@ -130,12 +150,11 @@ public final class RecentReads {
     }
 
     /** Reads without {@code atLeastOneBatch}, so that the result suits all requests with this key. */
-    private Optional<Verified> verify(LogView view, Key key, Read read) throws IOException {
+    private static Optional<Verified> verify(LogView view, Key key, Read read) throws IOException {
         try {
-            long nanos = nanoTime.getAsLong();
             var file = attributes(view, key);
             var range = view.verify(new ReadRequest(key.offset, key.bytesMax, false, key.isolation));
-            read.result.complete(file.map(before -> new Verified(range, nanos, before)));
+            read.result.complete(file.map(before -> new Verified(range, before)));
         } finally {
             read.result.complete(Optional.empty());
         }
@@ -152,14 +171,11 @@ public final class RecentReads {
                 && (range.isFull() ? range.endOffset() <= end : range.endOffset() == end);
     }
 
-    /** Whether the file has not been replaced or overwritten, as far as its attributes show. */
-    private boolean isUnchanged(LogView view, Key key, Verified known) {
+    private static boolean isUnchanged(LogView view, Key key, Verified known) {
         return attributes(view, key)
-                .filter(now -> Objects.equals(now.fileKey(), known.file.fileKey()))
-                .filter(now -> now.size() == known.file.size()
-                        ? now.lastModifiedTime().equals(known.file.lastModifiedTime())
-                        : now.size() > known.file.size()
-                                && nanoTime.getAsLong() - known.nanos < GROWN_LIFETIME.toNanos())
+                .filter(now -> Objects.equals(now.fileKey(), known.file.fileKey())
+                        && now.size() == known.file.size()
+                        && now.lastModifiedTime().equals(known.file.lastModifiedTime()))
                 .isPresent();
     }
 
@@ -187,7 +203,7 @@ public final class RecentReads {
         return view.result(range);
     }
 
-    private void readAhead(Key key, Read read) {
+    private static void readAhead(Key key, Read read) {
         var view = key.log.view();
         var request = new ReadRequest(key.offset, key.bytesMax, false, key.isolation);
         if (key(key.log, view, request, key.offset).equals(Optional.of(key))
