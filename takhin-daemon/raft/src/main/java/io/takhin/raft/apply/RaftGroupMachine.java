@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The replicated state of one Raft group, which the daemon implements. {@link RaftGroupStateMachine} calls its methods
@@ -109,6 +110,21 @@ public interface RaftGroupMachine {
         /** Starts a request, so that the caller can do other work meanwhile. The reply may be ignored. */
         default Reply start(byte[] query) {
             return () -> query(query);
+        }
+
+        /** A source whose requests are sent by {@code start}, which does not wait for the reply. */
+        static Source asynchronous(Function<byte[], Reply> start) {
+            return new Source() {
+                @Override
+                public byte[] query(byte[] query) throws IOException {
+                    return start(query).await();
+                }
+
+                @Override
+                public Reply start(byte[] query) {
+                    return start.apply(query);
+                }
+            };
         }
 
         /** The reply to a request. */

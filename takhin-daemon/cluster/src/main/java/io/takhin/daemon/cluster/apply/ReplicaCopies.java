@@ -52,23 +52,15 @@ public final class ReplicaCopies {
      * {@link NoRoomForCopyException}.
      */
     RaftGroupMachine.Source from(RaftGroupMachine.Source peer) {
-        return new RaftGroupMachine.Source() {
-            @Override
-            public byte[] query(byte[] query) throws IOException {
-                return start(query).await();
-            }
-
-            @Override
-            public Reply start(byte[] query) {
-                var reply = ended ? null : peer.start(query);
-                return () -> {
-                    if (reply == null || ended) {
-                        throw new IOException(ENDED);
-                    }
-                    return counted(reply.await());
-                };
-            }
-        };
+        return RaftGroupMachine.Source.asynchronous(query -> {
+            var reply = ended ? null : peer.start(query);
+            return () -> {
+                if (reply == null || ended) {
+                    throw new IOException(ENDED);
+                }
+                return counted(reply.await());
+            };
+        });
     }
 
     private byte[] counted(byte[] answer) throws IOException {

@@ -94,18 +94,10 @@ public final class Peers implements AutoCloseable {
 
     /** Returns a peer as a blocking source of snapshots and records. */
     public RaftGroupMachine.Source source(UUID group, RaftMember peer) {
-        return new RaftGroupMachine.Source() {
-            @Override
-            public byte[] query(byte[] query) throws IOException {
-                return start(query).await();
-            }
-
-            @Override
-            public Reply start(byte[] query) {
-                var answer = send(PeerMessage.Kind.QUERY, group, peer, ByteBuffer.wrap(query));
-                return () -> await(peer, answer);
-            }
-        };
+        return RaftGroupMachine.Source.asynchronous(query -> {
+            var answer = send(PeerMessage.Kind.QUERY, group, peer, ByteBuffer.wrap(query));
+            return () -> await(peer, answer);
+        });
     }
 
     /** Waits for an answer. The exception's message is the reason for its absence; an interrupt stays set. */
