@@ -304,7 +304,7 @@ warm_up() {
       ((flat[$side] >= 3 && quiet[$side] >= 2)) || is_warm=0
     done
   done
-  for side in "${sides[@]}"; do row '  warm-up' "$side" "${costs[$side]# }"; done
+  for side in "${sides[@]}"; do row '  warm-up' "$side" "$(xargs <<<"${costs[$side]:-}")"; done
   ((is_warm)) || echo "= $1$condition warm-up ended by its time limit"
 }
 
