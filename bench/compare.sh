@@ -209,12 +209,14 @@ outage() {
 # timed SIDE MIB COMMAND...: prints the nodes' CPU time in ms per MB, MB/s, resident MiB per node, and voluntary context switches per MB.
 timed() {
   local cpu start ms
+  require_running "${nodes[@]}"
   sync
   [[ $3 == read_from ]] || touch_memory $((4 * $2))
   switches_of "${nodes[@]}" >"$bench_dir/switches"
   cpu=$(cpu_of "${nodes[@]}") start=$(now_ms)
   "${@:3}" >/dev/null
   ms=$(($(now_ms) - start))
+  require_running "${nodes[@]}"
   [[ $3 == read_from ]] || sleep 0.3 # takhin's third replica writes after the acknowledgement
   awk -v ms=$ms -v cpu=$(($(cpu_of "${nodes[@]}") - cpu)) -v mib="$2" -v resident=$(($(resident_of "${nodes[@]}") / ${#nodes[@]})) \
     'BEGIN { printf "%.2f %.1f %d ", cpu / mib, mib * 1000 / ms, resident / 1024 }'
