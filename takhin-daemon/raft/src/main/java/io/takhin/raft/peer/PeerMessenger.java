@@ -13,6 +13,9 @@ import java.util.function.Supplier;
  */
 public interface PeerMessenger extends AutoCloseable {
 
+    /** After a failed attempt to connect, messages to the same node fail without another attempt for this long. */
+    Duration RECONNECT_BACKOFF = Duration.ofMillis(100);
+
     /**
      * Returns the identity of the node at an address, even if the gate refuses it. Blocks.
      *

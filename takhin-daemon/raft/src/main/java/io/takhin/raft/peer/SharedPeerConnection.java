@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** A shared connection to a peer, reopened after a failure. Thread-safe. */
 final class SharedPeerConnection implements AutoCloseable {
 
-    /** After a failed attempt to connect, further ones fail immediately for this long. */
-    private static final long RECONNECT_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
     /**
      * A broken connection counts as abandoned after this time without an attempt to open it. That is far longer than
      * the interval at which an unreachable member is retried.
@@ -68,7 +65,7 @@ final class SharedPeerConnection implements AutoCloseable {
             if (closed) {
                 throw new IOException("the connection was closed");
             }
-            if (failure != null && System.nanoTime() - failedNanos < RECONNECT_BACKOFF_NANOS) {
+            if (failure != null && System.nanoTime() - failedNanos < PeerMessenger.RECONNECT_BACKOFF.toNanos()) {
                 throw new IOException(failure.getMessage(), failure);
             }
             attemptNanos = System.nanoTime();

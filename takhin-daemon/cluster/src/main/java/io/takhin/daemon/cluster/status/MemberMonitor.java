@@ -6,6 +6,7 @@ import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.port.NodeTime;
 import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RaftReplica;
+import io.takhin.raft.peer.PeerMessenger;
 import io.takhin.raft.peer.UnknownRaftGroupException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -26,7 +27,6 @@ import java.util.function.Predicate;
  */
 public final class MemberMonitor {
 
-    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
     private static final Duration RETURN_TIMEOUT = Duration.ofMillis(250);
 
     /** How long a status request may be in flight before it counts as unanswered. */
@@ -136,10 +136,10 @@ public final class MemberMonitor {
 
     /**
      * Requests a member's status, and retries once. The first request to a node that has crashed or restarted can fail
-     * on its old connection.
+     * on its old connection, or because of an attempt to connect that failed just before.
      */
     private CompletableFuture<byte[]> requestTwice(RaftMember peer) {
-        return request(peer, Duration.ZERO).exceptionallyCompose(_ -> request(peer, RETRY_DELAY));
+        return request(peer, Duration.ZERO).exceptionallyCompose(_ -> request(peer, PeerMessenger.RECONNECT_BACKOFF));
     }
 
     private CompletableFuture<byte[]> request(RaftMember peer, Duration delay) {
