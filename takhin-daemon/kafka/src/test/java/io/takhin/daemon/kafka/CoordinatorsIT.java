@@ -139,6 +139,48 @@ class CoordinatorsIT {
         }
     }
 
+    /** Each record of the coordinator is a commit that the producer waits for (ADR 43). */
+    @Test
+    void aRepeatedTransactionNeedsThreeRecordsOfItsCoordinator() throws Exception {
+        try (var producer = producer(Map.of("transactional.id", "x"));
+                var consumer = consumer("g", "classic")) {
+            // Given
+            producer.initTransactions();
+            transact(producer, consumer);
+            long before = transactionRecords(consumer);
+
+            // When
+            for (int i = 0; i < 10; i++) {
+                transact(producer, consumer);
+            }
+
+            // Then: the completion of the first and of the last one may be written after they were counted
+            long records = transactionRecords(consumer) - before;
+            assertTrue(Math.abs(records - 30) <= 1, records + " records");
+        }
+    }
+
+    /** Adds three partitions and the offsets with one request each. */
+    private static void transact(KafkaProducer<String, String> producer, KafkaConsumer<String, String> consumer)
+            throws Exception {
+        producer.beginTransaction();
+        for (int partition = 0; partition < 3; partition++) {
+            producer.send(new ProducerRecord<>("t", partition, "k", "v")).get();
+        }
+        producer.sendOffsetsToTransaction(
+                Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(1)), consumer.groupMetadata());
+        producer.commitTransaction();
+    }
+
+    private static long transactionRecords(KafkaConsumer<String, String> consumer) {
+        var partitions = consumer.partitionsFor("__transaction_state").stream()
+                .map(info -> new TopicPartition(info.topic(), info.partition()))
+                .toList();
+        return consumer.endOffsets(partitions).values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void keepsCommittedOffsetsOverARestart(String protocol) throws Exception {

@@ -1,6 +1,7 @@
 package io.takhin.daemon.cluster.status;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,10 +15,13 @@ import io.takhin.daemon.cluster.node.RaftGroupIds;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.port.NodeTime;
 import io.takhin.junit.process.FreePorts;
+import io.takhin.raft.RaftMember;
 import io.takhin.raft.group.RatisNode;
 import io.takhin.raft.peer.PeerClient;
 import io.takhin.raft.peer.PeerGate;
 import io.takhin.raft.peer.PeerIdentity;
+import io.takhin.raft.peer.PeerMessage;
+import io.takhin.raft.peer.PeerMessenger;
 import io.takhin.raft.peer.PeerPort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,9 +30,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class MemberMonitorTest {
@@ -40,6 +49,8 @@ class MemberMonitorTest {
 
     @TempDir
     Path directory;
+
+    private final BlockingQueue<Boolean> sent = new LinkedBlockingQueue<>();
 
     /** Runs a test with the monitor of node 1, whose fellow voter 2 has a port. */
     private void withMonitor(int otherPort, Duration silenceMax, Consumer<MemberMonitor> test) throws IOException {
@@ -65,7 +76,7 @@ class MemberMonitorTest {
         port.serve(GATE, new NoMessages());
         var client = new PeerClient(GATE);
         try (var node = new RatisNode(options.server(), groups, port, client);
-                var peers = new Peers(client, NodeTime.SYSTEM)) {
+                var peers = new Peers(new Recording(client, sent), NodeTime.SYSTEM)) {
             node.start();
             test.accept(new MemberMonitor(node.replica(groups.getFirst()), peers, silenceMax, _ -> {}));
         }
@@ -99,18 +110,58 @@ class MemberMonitorTest {
             // Given
             watch.refresh(Duration.ofSeconds(30));
 
-            assertDoesNotThrow(() -> {
-                try (var returned = new ServerSocket(otherPort, 10, InetAddress.getLoopbackAddress())) {
-                    returned.setSoTimeout(30_000);
-
-                    // When
-                    watch.confirm().get(30, TimeUnit.SECONDS);
-
-                    // Then
-                    returned.accept().close();
-                }
+            // When
+            whileListening(otherPort, () -> {
+                Thread.sleep(PeerMessenger.RECONNECT_BACKOFF);
+                watch.confirm().get(30, TimeUnit.SECONDS);
             });
         });
+    }
+
+    @Test
+    void aRefreshReachesANodeThatHasStartedSinceAFailedRequest() throws IOException {
+        int otherPort = FreePorts.next();
+        withMonitor(otherPort, Duration.ofHours(1), watch -> {
+            // Given
+            watch.query(2);
+            assertDoesNotThrow(() -> assertEquals(false, sent.poll(30, TimeUnit.SECONDS)));
+
+            // When
+            whileListening(otherPort, () -> watch.refresh(PeerMessenger.RECONNECT_BACKOFF.multipliedBy(2)));
+        });
+    }
+
+    /** Runs an action while a port accepts connections, and asserts that the monitor sends a request there. */
+    private void whileListening(int port, Executable action) {
+        assertDoesNotThrow(() -> {
+            try (var _ = new ServerSocket(port, 10, InetAddress.getLoopbackAddress())) {
+                action.execute();
+                while (!Objects.requireNonNull(sent.poll(10, TimeUnit.SECONDS), "no request was sent")) {
+                    // An attempt from before the port was open.
+                }
+            }
+        });
+    }
+
+    /** Records whether each message has found a connection. */
+    private record Recording(PeerClient client, BlockingQueue<Boolean> sent) implements PeerMessenger {
+
+        @Override
+        public PeerIdentity identify(RaftMember peer, Duration timeout) throws IOException {
+            return client.identify(peer, timeout);
+        }
+
+        @Override
+        public CompletableFuture<byte[]> send(RaftMember peer, PeerMessage message) {
+            var answer = client.send(peer, message);
+            sent.add(!answer.isDone());
+            return answer;
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
     }
 
     @Test
