@@ -316,7 +316,8 @@ public final class FakeBackend implements Backend {
         return raftGroups;
     }
 
-    private List<ClusterView.Node> nodes() {
+    @Override
+    public List<ClusterView.Node> nodes() {
         var self = new ClusterView.Node(1, "", "", "127.0.0.1:7070", true, true);
         return quorumLost
                 ? List.of(

@@ -224,6 +224,11 @@ abstract class ForwardingBackend implements Backend {
     }
 
     @Override
+    public List<ClusterView.Node> nodes() {
+        return backend.nodes();
+    }
+
+    @Override
     public CompletableFuture<Void> confirmMembers() {
         return backend.confirmMembers();
     }

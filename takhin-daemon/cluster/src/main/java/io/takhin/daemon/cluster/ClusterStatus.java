@@ -41,24 +41,25 @@ record ClusterStatus(
 
     ClusterView cluster(boolean closing) {
         var problem = closing ? "the node is stopping" : notReady();
-        var voters = groups.metadata().configuration().nodes();
-        var nodes = new ArrayList<ClusterView.Node>();
-        for (var peer : groups.metadata().members()) {
-            nodes.add(member(peer, voters.contains(peer.id())));
-        }
-        if (nodes.isEmpty()) {
-            nodes.add(self.get());
-        }
         return new ClusterView(
                 options.clusterId(),
                 options.nodeId(),
                 closing ? OptionalInt.empty() : groups.metadata().leader(),
-                nodes,
+                nodes(),
                 problem.isEmpty(),
                 problem,
                 problems(),
                 groups.metadata().standbys(),
                 silent());
+    }
+
+    /** The members of the cluster; only this node while it waits to be added. */
+    List<ClusterView.Node> nodes() {
+        var voters = groups.metadata().configuration().nodes();
+        var nodes = groups.metadata().members().stream()
+                .map(peer -> member(peer, voters.contains(peer.id())))
+                .toList();
+        return nodes.isEmpty() ? List.of(self.get()) : nodes;
     }
 
     /**

@@ -390,6 +390,11 @@ public final class RaftBackend implements Backend {
     }
 
     @Override
+    public List<ClusterView.Node> nodes() {
+        return status.nodes();
+    }
+
+    @Override
     public Subscription onCluster(Runnable listener) {
         return groups.signals().onCluster(listener);
     }

@@ -41,6 +41,11 @@ public interface ClusterState {
         return cluster().nodeId();
     }
 
+    /** The nodes of {@link #cluster}. Fast enough to be called for each request. */
+    default List<ClusterView.Node> nodes() {
+        return cluster().nodes();
+    }
+
     /**
      * Requests the status of the other nodes. Completes within a few seconds, when {@link #cluster} no longer reports a
      * node as alive that had crashed or hung before the call.

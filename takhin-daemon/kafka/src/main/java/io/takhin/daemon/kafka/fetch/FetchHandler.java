@@ -1,7 +1,6 @@
 package io.takhin.daemon.kafka.fetch;
 
 import io.takhin.daemon.kafka.api.ApiHandler;
-import io.takhin.daemon.kafka.api.Brokers;
 import io.takhin.daemon.kafka.api.KafkaSettings;
 import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.memory.MemoryBudget;
@@ -135,9 +134,7 @@ public final class FetchHandler implements ApiHandler<FetchRequest>, AutoCloseab
         if (request.version() < FOLLOWERS_SINCE_VERSION) {
             return ReplicaChoice.leader(backend);
         }
-        var rack = request.data().rackId();
-        return ReplicaChoice.closest(
-                backend, rack, rack.isEmpty() ? List.of() : Brokers.of(backend.cluster(), context.listenerName));
+        return ReplicaChoice.closest(backend, request.data().rackId(), context.listenerName);
     }
 
     private static CompletableFuture<Reply> refused(Errors error) {

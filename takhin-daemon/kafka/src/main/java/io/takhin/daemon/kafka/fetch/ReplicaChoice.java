@@ -2,12 +2,13 @@ package io.takhin.daemon.kafka.fetch;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.kafka.api.Leadership;
+import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.Partitions;
 import io.takhin.daemon.port.log.PartitionStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.apache.kafka.common.Node;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Selects the replica that a consumer reads from: the leader, or a follower in the consumer's rack (KIP-392). */
@@ -22,13 +23,17 @@ record ReplicaChoice(Partitions backend, boolean leaderOnly, int self, List<Inte
      * Creates the choice for clients that may read from followers.
      *
      * @param rack the client's rack, empty for none
-     * @param reachable the nodes that the client can connect to
+     * @param listener the listener that the client is connected to
      */
-    static ReplicaChoice closest(Partitions backend, String rack, List<Node> reachable) {
-        var sameRack = reachable.stream()
-                .filter(node -> !rack.isEmpty() && rack.equals(node.rack()))
-                .map(Node::id)
-                .toList();
+    static ReplicaChoice closest(Partitions backend, String rack, ListenerName listener) {
+        var sameRack = rack.isEmpty()
+                ? List.<Integer>of()
+                : backend.nodes().stream()
+                        .filter(node -> node.alive()
+                                && rack.equals(node.rack())
+                                && !node.kafka(listener.value()).isEmpty())
+                        .map(ClusterView.Node::id)
+                        .toList();
         return new ReplicaChoice(backend, false, backend.nodeId(), sameRack);
     }
 

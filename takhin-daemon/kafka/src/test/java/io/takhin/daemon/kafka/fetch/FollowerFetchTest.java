@@ -2,7 +2,9 @@ package io.takhin.daemon.kafka.fetch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -23,14 +25,16 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +50,7 @@ class FollowerFetchTest {
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
     private volatile long highWatermark = 5;
     private volatile boolean leads;
+    private boolean isFollowerAlive = true;
     private volatile Runnable signal = () -> {};
 
     private record Bytes(int sizeBytes) implements RecordSlice {
@@ -73,7 +78,7 @@ class FollowerFetchTest {
                 (_, method, arguments) -> switch (method.getName()) {
                     case "metadata" -> metadata;
                     case "nodeId" -> 1;
-                    case "cluster" -> new ClusterView("c", 1, OptionalInt.of(1), List.of(), true, "");
+                    case "nodes" -> List.of(node(1, "x", true), node(2, "y", isFollowerAlive), node(3, "y", true));
                     case "leader" -> Outcome.done(new PartitionLeader(leads, EPOCH));
                     case "status" ->
                         Outcome.done(new PartitionStatus(
@@ -119,8 +124,23 @@ class FollowerFetchTest {
     }
 
     private ReplicaChoice inRack(String rack) {
-        return ReplicaChoice.closest(
-                backend(), rack, List.of(new Node(1, "a", 1, "x"), new Node(2, "b", 1, "y"), new Node(3, "c", 1, "y")));
+        return ReplicaChoice.closest(backend(), rack, new ListenerName("default"));
+    }
+
+    private static ClusterView.Node node(int id, String rack, boolean alive) {
+        return new ClusterView.Node(id, "", "host:" + id, "", true, alive, "", 0, Map.of(), rack, Map.of());
+    }
+
+    @Test
+    void namesNoFollowerThatTheClientCannotReach() {
+        var partition = new PartitionId(new TopicId(1, 2), 0);
+        leads = true;
+        assertTrue(inRack("y").preferred(partition, 2).isPresent());
+        assertEquals(
+                Optional.empty(),
+                ReplicaChoice.closest(backend(), "y", new ListenerName("other")).preferred(partition, 2));
+        isFollowerAlive = false;
+        assertEquals(Optional.empty(), inRack("y").preferred(partition, 2));
     }
 
     @Test
