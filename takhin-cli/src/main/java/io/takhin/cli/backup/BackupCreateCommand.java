@@ -20,6 +20,7 @@ import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.backup.BackupSecret;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.Tasks;
+import io.takhin.common.backup.write.Cut;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
@@ -90,7 +91,8 @@ public record BackupCreateCommand(Clients clients) implements Command {
         return Description.of("backup create", "back up a cluster to a directory, bucket or archive")
                 .details("Stores one restore point with everything that was acknowledged before the command: topics,"
                         + " records, offsets of consumer groups, configs, users with their password hashes, ACLs and"
-                        + " quotas. Transactions are whole. The other backup commands read it like a continuous"
+                        + " quotas. Transactions are whole. A warning names what was deleted before it could be stored."
+                        + " The other backup commands read it like a continuous"
                         + " backup. Only its owner can read a file or directory that it creates.")
                 .details("It needs the permissions to alter the cluster and to read all topics. By default only each"
                         + " request has a timeout, of 30 s; --timeout sets one for the whole command.")
@@ -139,7 +141,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
                     VIEW,
                     new Result(
                             destination,
-                            run.clusterId,
+                            run.first.clusterId(),
                             point.key().timeMs(),
                             point.metadata().topicCount(),
                             point.recordBytes(topics)));
@@ -153,7 +155,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
         private final Optional<BackupSecret> secret;
         private final ProgressBar bar;
         private final RemoteCluster cluster;
-        private final String clusterId;
+        private final Cut first;
         private long storedBytes;
 
         Run(Invocation invocation, AdminClient client, Optional<BackupSecret> secret) {
@@ -162,7 +164,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
             this.bar = new ProgressBar(invocation);
             this.cluster = new RemoteCluster(client, invocation.globals().timeout(), this::stored);
             // The cut fails without the required permission, so it is requested before anything is created.
-            this.clusterId = cluster.cut().clusterId();
+            this.first = cluster.cut();
         }
 
         private synchronized void stored(long bytes) {
@@ -250,7 +252,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
             var threads = Tasks.pool("takhin-backup", THREADS);
             try {
                 var settings = new OneOffBackup.Settings(
-                        clusterId,
+                        first.clusterId(),
                         cluster,
                         secret,
                         threads,
@@ -259,6 +261,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
                 var backup = new OneOffBackup(store, settings, mode);
                 var point = backup.store();
                 bar.clear();
+                DeletedMeanwhile.warning(first, point).ifPresent(invocation::warn);
                 try {
                     backup.deleteLeftovers();
                 } catch (IOException e) {

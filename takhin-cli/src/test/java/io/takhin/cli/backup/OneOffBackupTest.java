@@ -11,6 +11,7 @@ import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.write.Cut;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.record.Expirations;
@@ -246,6 +247,35 @@ class OneOffBackupTest {
         // Then
         assertFalse(Files.exists(abandoned));
         assertTrue(Files.exists(other) && Files.exists(growing));
+    }
+
+    @Test
+    void warnsOfWhatWasDeletedAfterItsStart() {
+        // Given: "orders" is emptied and "scratch" is deleted after the first cut
+        cluster.write("scratch", "x");
+        var first = cluster.cut();
+        cluster.delete("scratch");
+        cluster.write("orders", "d");
+        var now = cluster.cut();
+        var orders = now.extents().getFirst().topic();
+        var emptied = new Cut(
+                now.clusterId(),
+                now.metadata(),
+                now.term(),
+                0,
+                List.of(new Cut.Extent(orders, 0, 4, 4, 4, 0, 0, false)),
+                List.of());
+        var cuts = new AtomicInteger();
+        var cli = new CliRun(new FakeAdminClient()
+                .answering(AdminMethods.BACKUP_CUT, _ -> cuts.getAndIncrement() == 0 ? first : emptied));
+
+        // When
+        assertEquals(ExitCode.OK, cli.run("backup", "create", directory + "/a.zip"), cli::err);
+
+        // Then
+        assertTrue(cli.err().contains("while it ran: topic scratch, 3 old offsets of orders\n"), cli::err);
+        assertEquals(ExitCode.OK, cli.run("backup", "create", directory + "/b.zip"), cli::err);
+        assertEquals(1, cli.err().split("the backup lacks", -1).length - 1, cli::err);
     }
 
     private interface Action {
