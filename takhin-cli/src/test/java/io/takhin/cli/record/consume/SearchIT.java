@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -42,6 +43,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Searches and --tail on a real node, compared with a plain search of all committed records. */
 @Tag("long")
@@ -233,6 +236,38 @@ class SearchIT {
             assertEquals(
                     numbers(0, 30),
                     uncommitted("--regex .* --to end").stream().sorted().toList());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "offsets, --from 2 --to 4",
+        "times, --from @1700000000002 --to @1700000000004",
+        "following, --from @1700000000002 -n 2"
+    })
+    void anOffsetOrATimeWaitsForAnOpenTransaction(String topic, String options) throws Exception {
+        // Given
+        run("topic", "create", topic, "-p", "1", "-c", "retention.ms=-1");
+        var config = Map.<String, Object>of("bootstrap.servers", kafka, "transactional.id", topic);
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            for (int number = 0; number < 5; number++) {
+                producer.send(new ProducerRecord<>(topic, 0, FIRST_MS + number, "k", "" + number))
+                        .get(1, TimeUnit.MINUTES);
+            }
+            var command = "consume " + topic + " " + options;
+            assertEquals("", run("consume", topic, "--to", "end").out());
+            assertEquals("", run("consume", topic, "--tail", "1", "--to", "4").out());
+            run(ExitCode.DEADLINE, (command + " --timeout 1s").split(" "));
+
+            // When
+            var committed = CompletableFuture.runAsync(
+                    producer::commitTransaction, CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS));
+
+            // Then
+            assertEquals("2\n3\n", run((command + " --timeout 1m").split(" ")).out());
+            committed.get(1, TimeUnit.MINUTES);
         }
     }
 

@@ -4,6 +4,7 @@ import io.takhin.common.admin.stream.ConsumeMessage;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.OffsetSpec;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.admin.Offsets;
@@ -43,9 +44,13 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
             }
         }
         var offsets = new Offsets(backend);
-        var available = offsets.ranges(ids, isolation, call);
-        var starts = offsets.resolve(ids, available, request.from(), call);
+        var visible = offsets.ranges(ids, isolation, call);
         var to = request.to();
+        var written = request.readCommitted() && (isAbsolute(request.from()) || isAbsolute(to))
+                ? offsets.ranges(ids, Isolation.READ_UNCOMMITTED, call)
+                : visible;
+        var starts = offsets.resolve(ids, isAbsolute(request.from()) ? written : visible, request.from(), call);
+        var available = isAbsolute(to) ? written : visible;
         var ends = to == null ? null : offsets.resolve(ids, available, to, call);
         var ranges = new ArrayList<ConsumeMessage.Range>();
         var cursors = new ArrayList<Cursor>();
@@ -67,6 +72,16 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
             ranges.add(range);
         }
         return new Pinned(List.copyOf(ranges), List.copyOf(cursors));
+    }
+
+    /**
+     * Whether a position names records regardless of open transactions, so that the stream waits for those to end. A
+     * search for the newest records looks only at what is visible now.
+     */
+    private boolean isAbsolute(@Nullable OffsetSpec position) {
+        return position != null
+                && (position.kind() == OffsetSpec.Kind.OFFSET || position.kind() == OffsetSpec.Kind.TIME)
+                && (request.search() == null || request.search().newest() == 0);
     }
 
     /** Whether the stream has no end and covers all partitions, including those that are added later. */
