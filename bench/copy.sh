@@ -57,6 +57,7 @@ for count in "${groups[@]}"; do
     sleep 2 # until it waits to be added
     speed quietly add-voter $id 127.0.0.1:27003 --yes --timeout 1h >>"$bench_dir/figures-takhin"
     (($(du -sm "$bench_dir/new/logs" | cut -f 1) >= mib)) || die "node $id lacks records"
+    ((id > 3)) || quietly cluster verify --timeout 1h
     quietly remove-server $id --yes --timeout 5m
     kill -9 "${takhin_pids[3]}" 2>/dev/null || true
     timeout 30 tail --pid="${takhin_pids[3]}" -s 0.1 -f /dev/null
