@@ -16,8 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class EntryCache {
-    /** Covers the entries that a leader has in flight. A reader that lags further uses the file. */
-    private static final int APPENDED_BYTES_MAX = 4 << 20;
+    /** Covers the entries that a leader has in flight. */
+    private static final int APPENDED_BYTES_MIN = 4 << 20;
+
+    /** Also covers the entries that a saturated follower has synced, and has yet to apply. */
+    private static final int APPENDED_BYTES_MAX = 16 << 20;
+
+    /** Between those bounds, the appended entries may use the heap divided by this. */
+    private static final int HEAP_DIVISOR = 96;
 
     /** Covers several lagging readers. */
     private static final int READ_AHEAD_BYTES_MAX = 2 << 20;
@@ -27,6 +33,14 @@ final class EntryCache {
 
     private final Entries appended = new Entries();
     private final Entries readAhead = new Entries();
+
+    /** A reader that lags by more bytes uses the file. */
+    private final long appendedBytesMax;
+
+    /** Creates a cache that suits a heap of this maximum size. */
+    EntryCache(long heapBytes) {
+        this.appendedBytesMax = Math.clamp(heapBytes / HEAP_DIVISOR, APPENDED_BYTES_MIN, APPENDED_BYTES_MAX);
+    }
 
     /** Entries in the order in which they were added. Term and index identify the content (Raft §5.3). */
     private static final class Entries {
@@ -88,7 +102,7 @@ final class EntryCache {
      */
     synchronized void evict(long syncedIndex, long... readers) {
         appended.removeOldestWhile(
-                index -> index <= syncedIndex && (appended.bytes > APPENDED_BYTES_MAX || !contains(readers, index)));
+                index -> index <= syncedIndex && (appended.bytes > appendedBytesMax || !contains(readers, index)));
     }
 
     private static boolean contains(long[] indexes, long wanted) {

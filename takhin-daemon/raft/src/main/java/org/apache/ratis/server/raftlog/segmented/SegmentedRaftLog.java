@@ -53,7 +53,7 @@ public final class SegmentedRaftLog extends RaftLogBase {
     private final long segmentBytesMax;
     private final SegmentedRaftLogMetrics metrics;
     private final SegmentedRaftLogCache cache;
-    private final EntryCache contents = new EntryCache();
+    private final EntryCache contents = new EntryCache(Runtime.getRuntime().maxMemory());
     private final SegmentedRaftLogWorker writer;
     private final LogGuard guard;
     private volatile boolean voteUnwritten;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class EntryCacheTest {
     private static final int LARGE_BYTES = 1_000_000;
 
-    private final EntryCache cache = new EntryCache();
+    private EntryCache cache = new EntryCache(384 << 20);
 
     @Test
     void keepsUnsyncedEntriesWhateverTheirSize() {
@@ -47,6 +47,22 @@ class EntryCacheTest {
 
         // Then
         assertEquals(List.of(8L), cached());
+    }
+
+    @Test
+    void keepsMoreForALaggingReaderOnALargeHeapButNotWithoutLimit() {
+        // Given
+        cache = new EntryCache(64L << 30);
+        append(1, 16, LARGE_BYTES);
+
+        // When
+        cache.evict(16, 1);
+
+        // Then
+        assertEquals(8, cached().size());
+        append(17, 17, LARGE_BYTES);
+        cache.evict(17, 1);
+        assertEquals(List.of(), cached());
     }
 
     @Test
