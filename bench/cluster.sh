@@ -143,14 +143,13 @@ switches_of() {
 
 median() { sort -g | awk '{v[NR]=$1} END{if (NR) print NR % 2 ? v[(NR+1)/2] : (v[NR/2] + v[NR/2+1]) / 2}'; }
 
-# touch_memory MIB: uses this much memory and frees it. A virtual machine may return pages to its host when they have been free for
-# some seconds, and requesting them again can cost more CPU time than everything else that a write does.
-touch_memory() { dd if=/dev/zero of=/dev/null bs="$1M" count=1 iflag=fullblock status=none; }
-
-# The same for a host that keeps the pages, once for a whole run.
+# fill_page_cache: fills the free memory with clean pages that nobody reads again, as on a server that has run for a while. A virtual machine
+# may return free pages to its host, and requesting them again can cost more CPU time than everything else that a write does.
 fill_page_cache() {
-  [[ -e $bench_dir/fill ]] || truncate -s "$(awk '/^MemAvailable/{print int($2 * 0.9)}' /proc/meminfo)K" "$bench_dir/fill"
-  cat "$bench_dir/fill" >/dev/null
+  local filled free
+  filled=$(stat -c %s "$bench_dir/fill" 2>/dev/null || echo 0) free=$(awk '/^MemFree/ { print int($2 / 1024) }' /proc/meminfo)
+  truncate -s "+${free}M" "$bench_dir/fill" # a hole, which takes no disk space
+  dd if="$bench_dir/fill" of=/dev/null bs=1M skip=$((filled >> 20)) status=none
 }
 
 # compile CLASS...: load generators of this directory

@@ -4,7 +4,7 @@
 #   -r ROUNDS -m MIB -p PARTITIONS -n NODES    default: 5 rounds of 300 MiB, 6 partitions, 3 nodes
 #   -g GROUPS   the numbers of data groups, such as 1,3, with a cluster for each. More than one also selects G1
 #   -w SECONDS  ends the warm-up of each case after this time
-#   -s          ShortestPath.java takes turns too, in the cases capacity, java and large-1k
+#   -s          ShortestPath.java takes turns too, in the cases capacity, java, large-1k and keyed:disks
 #   -b TAKHIN   another version of takhin takes the place of Kafka, except in the cases spread, clients and tls
 # Cases: large-1k large-100      kcat with acks=all and idempotence, batches of 64 KiB, records of 1 KiB and 100 B
 #        default-1k default-100  the same with batches of 16 KiB, the default of Kafka's producer
@@ -105,7 +105,7 @@ start() { # SIDE
       ;;
     shortest*)
       for id in 1 2 3; do
-        kafka_class -Xmx256m -cp "$bench_dir/classes:$kafka_lib/*" ShortestPath $id "${port[$1]}" "${1#shortest}" "$bench_dir/$1" 2>>"$bench_dir/log$id" &
+        LD_PRELOAD=$slow_sync kafka_class -Xmx256m -cp "$bench_dir/classes:$kafka_lib/*" ShortestPath $id "${port[$1]}" "${1#shortest}" "$bench_dir/$1" 2>>"$bench_dir/log$id" &
         takhin_pids[id]=$!
         disown
       done
@@ -211,7 +211,7 @@ timed() {
   local cpu start ms
   require_running "${nodes[@]}"
   sync
-  [[ $3 == read_from ]] || touch_memory $((4 * $2))
+  [[ $3 == read_from ]] || fill_page_cache
   switches_of "${nodes[@]}" >"$bench_dir/switches"
   cpu=$(cpu_of "${nodes[@]}") start=$(now_ms)
   "${@:3}" >/dev/null
@@ -284,7 +284,7 @@ make_room() { # CASE
   topic create "$1"
 }
 
-# warm_up CASE: all sides get the same number of rounds, because a cost can stay level for some rounds and then fall again.
+# warm_up CASE: all clusters get the same number of rounds, because a cost can stay level for some rounds and then fall again.
 warm_up() {
   local side figures cost round used is_warm=0 end=$((SECONDS + warm_seconds))
   local -A lowest=() flat=() quiet=() costs=()
@@ -293,8 +293,9 @@ warm_up() {
     make_room "$1"
     is_warm=1
     for side in "${sides[@]}"; do
-      # Kafka's other turn warms the same code.
+      # Kafka's other turn warms the same code, and ShortestPath has little code.
       [[ $side != synced ]] || ((round == 1)) || continue
+      [[ $side != shortest* ]] || ((round <= 3)) || continue
       read -ra used < <(usage "$side")
       figures=$(measure "$side" "$1")
       cost=${figures%% *} costs[$side]+=" ${figures%% *}"
@@ -333,7 +334,7 @@ prepare() { # CASE CONDITION
   fi
   sides=("${clusters[@]}")
   [[ ! $2 || $before ]] || sides+=(synced)
-  if [[ $shortest && ! $2 && $1 =~ ^(capacity|java|large-1k)$ ]]; then
+  if [[ $shortest && $1$2 =~ ^(capacity|java|large-1k|keyed:disks)$ ]]; then
     for side in "${groups[@]/#/shortest}"; do
       sides+=("$side")
       [[ ${pids[$side]:-} ]] || start "$side"

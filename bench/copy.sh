@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compares how fast `takhin add-voter` copies all records to a third node with `cp` and a sync. Both start with an empty page cache.
+# Compares how fast `takhin add-voter` copies all records to a third node with `cp` and a sync. Both read the records from the disk.
 #   copy.sh [-r ROUNDS] [-m MIB] [-g GROUPS]    default: 5 rounds, 10240 MiB, one data group; GROUPS as in compare.sh
 # The time is that of the whole command, without a limit on the bandwidth. Needs three times MIB of disk.
 set -euo pipefail
@@ -17,7 +17,7 @@ while getopts r:m:g: option; do
 done
 "$takhin" version >/dev/null # builds if necessary
 kafka_jars
-compile Await PreparedBatches
+compile Writes
 export TAKHIN_RAFT_COPY_BYTES_PER_SECOND=0B
 node_ids=(1 2)
 
@@ -28,7 +28,7 @@ speed() {
   local start
   sync
   evict "$bench_dir"/n27000-?/logs
-  touch_memory $((mib < 2048 ? 2 * mib : 4096))
+  fill_page_cache
   start=$(now_ms)
   "$@"
   echo $((mib * 1000 / ($(now_ms) - start)))
@@ -45,8 +45,7 @@ for count in "${groups[@]}"; do
   TAKHIN_BOOTSTRAP=127.0.0.1:27021
   quietly wait in-sync --timeout 3m
   quietly topic create records --partitions 6
-  ((count == 1)) || sleep 20 # until the data groups have their final leaders
-  (kafka_class -cp "$bench_dir/classes:$kafka_lib/*" PreparedBatches "$takhin_bootstrap" records "$mib")
+  (kafka_class -Xmx512m -cp "$bench_dir/classes:$kafka_lib/*" Writes "$takhin_bootstrap" records "$mib" large)
   rm -f "$bench_dir"/figures-*
   for ((id = 3; id < 3 + rounds; id++)); do
     speed copy_files >>"$bench_dir/figures-cp"

@@ -7,7 +7,7 @@ set -euo pipefail
 bench=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 case ${1:-} in
   '') compare=(-r 5 -m 256 -w 300) copy=(-r 5 -m 10240) ;;
-  -q) compare=(-r 3 -m 128 -w 30) copy=(-r 3 -m 2048) ;;
+  -q) compare=(-r 3 -m 128 -w 15) copy=(-r 3 -m 2048) ;;
   *) echo 'usage: goals.sh [-q]' >&2 && exit 2 ;;
 esac
 if [[ -z ${TAKHIN:-} ]]; then
@@ -60,6 +60,7 @@ for condition in 'disks:slow syncs' 'zones:slow syncs and zones'; do
   [[ $name != disks ]] || goal=(least 1.0 least 5 most 6)
   row "$title: throughput ÷ Kafka" "keyed:$name" 2 kafka MB/s "${goal[@]:0:2}"
   row '… ÷ Kafka that syncs' "keyed:$name" 2 synced MB/s "${goal[@]:2:2}"
+  [[ $name != disks ]] || row '… ÷ ShortestPath' keyed:disks 2 shortest MB/s
   row "$title: one record ÷ Kafka" "transaction:$name" 2 kafka ms
   row '… ÷ Kafka that syncs' "transaction:$name" 2 synced ms
   row "$title: a transaction ÷ Kafka" "transaction:$name" 1 kafka ms
