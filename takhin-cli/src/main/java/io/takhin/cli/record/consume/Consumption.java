@@ -63,6 +63,7 @@ final class Consumption {
             throws IOException, InterruptedException {
         boolean complete = false;
         try (var stream = new ResumableStream(client, request, openTimeout, this::leftNs, invocation::note)) {
+            warnOfOpenTransactions(stream);
             if (request.search() != null) {
                 search = Optional.of(new SearchProgress(new ProgressBar(invocation), stream.ranges()));
             }
@@ -94,6 +95,17 @@ final class Consumption {
                     invocation.warn(search.get().incomplete());
                 }
             }
+        }
+    }
+
+    private void warnOfOpenTransactions(ResumableStream stream) {
+        var open = stream.openTransactions();
+        if (!open.isEmpty()) {
+            var range = stream.ranges().get(open.getFirst().range());
+            invocation.warn("a transaction is open at offset " + open.getFirst().offset() + " of " + range.topic() + "-"
+                    + range.partition()
+                    + (open.size() > 1 ? " and in " + Text.count(open.size() - 1, "more partition") : "")
+                    + ": the records from there on can be read only after it ends, or with --isolation uncommitted");
         }
     }
 

@@ -4,6 +4,7 @@ import io.takhin.common.Pause;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.client.ConsumeStream;
 import io.takhin.common.admin.stream.ConsumeMessage.Deleted;
+import io.takhin.common.admin.stream.ConsumeMessage.OpenTransaction;
 import io.takhin.common.admin.stream.ConsumeMessage.Range;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.Frame;
@@ -96,6 +97,11 @@ final class ResumableStream implements AutoCloseable {
     /** Whether an offset is still to be read in its range. A batch can begin before the next expected offset. */
     boolean awaits(int range, long offset) {
         return offset >= next[range];
+    }
+
+    /** The transactions that were open when the current stream began; empty after a reconnect. */
+    List<OpenTransaction> openTransactions() {
+        return stream.opened().openTransactions();
     }
 
     /** See {@link ConsumeStream#deleted}. */

@@ -1,6 +1,7 @@
 package io.takhin.cli.record.consume;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
@@ -257,7 +258,9 @@ class SearchIT {
                         .get(1, TimeUnit.MINUTES);
             }
             var command = "consume " + topic + " " + options;
-            assertEquals("", run("consume", topic, "--to", "end").out());
+            var stopped = run("consume", topic, "--from", "3", "--to", "end");
+            assertEquals("", stopped.out());
+            assertTrue(stopped.err().contains("a transaction is open at offset 0 of " + topic + "-0:"), stopped::err);
             assertEquals("", run("consume", topic, "--tail", "1", "--to", "4").out());
             run(ExitCode.DEADLINE, (command + " --timeout 1s").split(" "));
 
@@ -268,6 +271,7 @@ class SearchIT {
             // Then
             assertEquals("2\n3\n", run((command + " --timeout 1m").split(" ")).out());
             committed.get(1, TimeUnit.MINUTES);
+            assertFalse(run("consume", topic, "--to", "end").err().contains("is open"));
         }
     }
 

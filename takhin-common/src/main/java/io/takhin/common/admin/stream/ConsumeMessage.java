@@ -11,7 +11,24 @@ public sealed interface ConsumeMessage {
 
     @Doc("The partitions of the stream. Frames of batches refer to them by their index in this list.")
     record Opened(
-            @Doc("Each partition with its pinned offsets.") List<Range> ranges) implements ConsumeMessage {}
+            @Doc("Each partition with its pinned offsets.") List<Range> ranges,
+
+            @Doc("The transactions that were open at the start, and that stop or delay a range with an end.")
+            List<OpenTransaction> openTransactions)
+            implements ConsumeMessage {
+
+        /** Ranges that no transaction holds up. */
+        public Opened(List<Range> ranges) {
+            this(ranges, List.of());
+        }
+    }
+
+    @Doc("The oldest open transaction of a partition.")
+    record OpenTransaction(
+            @Doc("The index in the list of ranges.") int range,
+
+            @Doc("Its first offset, which is the last stable offset.")
+            long offset) {}
 
     @Doc("The progress of a search in one partition. The matches outside these offsets have been sent.")
     record Remaining(

@@ -35,10 +35,15 @@ public record Offsets(Partitions backend) {
     /** The offsets of each partition. */
     public List<Range> ranges(List<PartitionId> partitions, Isolation isolation, Call call) {
         var starts = find(partitions, new OffsetQuery.Earliest(), call);
-        var ends = find(partitions, new OffsetQuery.Latest(isolation), call);
+        var ends = ends(partitions, isolation, call);
         return IntStream.range(0, partitions.size())
                 .mapToObj(i -> new Range(starts.get(i), ends.get(i)))
                 .toList();
+    }
+
+    /** The end offset of each partition. */
+    public List<Long> ends(List<PartitionId> partitions, Isolation isolation, Call call) {
+        return find(partitions, new OffsetQuery.Latest(isolation), call);
     }
 
     /**

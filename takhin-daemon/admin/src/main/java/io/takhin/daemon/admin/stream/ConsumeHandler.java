@@ -138,7 +138,7 @@ final class ConsumeHandler implements Streams.StreamHandler {
      * Runs the session, and ends the stream when a topic gets more partitions, so that the client reopens it with them.
      */
     private void follow(ConsumeSession session, Ranges.Pinned ranges) throws IOException, InterruptedException {
-        var counts = Ranges.partitionCounts(ranges.ranges());
+        var counts = Ranges.partitionCounts(ranges.opened().ranges());
         var ids = ranges.cursors().stream()
                 .map(cursor -> cursor.partition.topicId())
                 .distinct()

@@ -77,7 +77,7 @@ final class ConsumeSession {
      * can end it with an error.
      */
     void run(Ranges.Pinned pinned, Runnable check) throws IOException, InterruptedException {
-        out.send(new ConsumeMessage.Opened(pinned.ranges()));
+        out.send(pinned.opened());
         out.flush();
         var subscriptions = new ArrayList<Subscription>();
         try {
@@ -99,7 +99,7 @@ final class ConsumeSession {
 
     /** Serves the stream until the newest {@code count} matches are sent. */
     void runNewest(Ranges.Pinned pinned, int count) throws IOException, InterruptedException {
-        out.send(new ConsumeMessage.Opened(pinned.ranges()));
+        out.send(pinned.opened());
         out.flush();
         try (reader) {
             new NewestSearch(count, this::awaitBatches, matches.orElseThrow(), new Offsets(partitions))

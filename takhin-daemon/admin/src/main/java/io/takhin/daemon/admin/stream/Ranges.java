@@ -44,8 +44,11 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
             }
         }
         var offsets = new Offsets(backend);
-        var visible = offsets.ranges(ids, isolation, call);
         var to = request.to();
+        // Only an open transaction keeps the last stable offset before an earlier high watermark.
+        var earlierEnds =
+                request.readCommitted() && to != null ? offsets.ends(ids, Isolation.READ_UNCOMMITTED, call) : null;
+        var visible = offsets.ranges(ids, isolation, call);
         var written = request.readCommitted() && (isAbsolute(request.from()) || isAbsolute(to))
                 ? offsets.ranges(ids, Isolation.READ_UNCOMMITTED, call)
                 : visible;
@@ -54,7 +57,12 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
         var ends = to == null ? null : offsets.resolve(ids, available, to, call);
         var ranges = new ArrayList<ConsumeMessage.Range>();
         var cursors = new ArrayList<Cursor>();
+        var open = new ArrayList<ConsumeMessage.OpenTransaction>();
         for (int i = 0; i < ids.size(); i++) {
+            long stable = visible.get(i).end();
+            if (earlierEnds != null && ends != null && stable < earlierEnds.get(i) && stable <= ends.get(i)) {
+                open.add(new ConsumeMessage.OpenTransaction(i, stable));
+            }
             long start = starts.get(i);
             // An end offset beyond the partition's present end might never be reached.
             @Nullable
@@ -71,7 +79,7 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
             cursors.add(new Cursor(i, ids.get(i), range, topic));
             ranges.add(range);
         }
-        return new Pinned(List.copyOf(ranges), List.copyOf(cursors));
+        return new Pinned(new ConsumeMessage.Opened(List.copyOf(ranges), List.copyOf(open)), List.copyOf(cursors));
     }
 
     /**
@@ -137,13 +145,13 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
             }
             cursors.add(new Cursor(cursors.size(), topic.partition(range.partition()), range, topic));
         }
-        return new Pinned(List.copyOf(ranges), List.copyOf(cursors));
+        return new Pinned(new ConsumeMessage.Opened(List.copyOf(ranges)), List.copyOf(cursors));
     }
 
     static Isolation isolation(boolean readCommitted) {
         return readCommitted ? Isolation.READ_COMMITTED : Isolation.READ_UNCOMMITTED;
     }
 
-    /** The ranges and the cursor of each. */
-    record Pinned(List<ConsumeMessage.Range> ranges, List<Cursor> cursors) {}
+    /** The ranges as the client gets them, and the cursor of each. */
+    record Pinned(ConsumeMessage.Opened opened, List<Cursor> cursors) {}
 }
