@@ -110,10 +110,13 @@ class MemberMonitorTest {
             // Given
             watch.refresh(Duration.ofSeconds(30));
 
-            // When
+            // When: during the backoff of the connection, requests fail without an attempt to connect
             whileListening(otherPort, () -> {
-                Thread.sleep(PeerMessenger.RECONNECT_BACKOFF);
-                watch.confirm().get(30, TimeUnit.SECONDS);
+                long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+                do {
+                    sent.clear();
+                    watch.confirm().get(30, TimeUnit.SECONDS);
+                } while (!sent.contains(true) && System.nanoTime() - deadlineNanos < 0);
             });
         });
     }
