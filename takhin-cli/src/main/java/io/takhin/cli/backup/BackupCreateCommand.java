@@ -89,12 +89,13 @@ public record BackupCreateCommand(Clients clients) implements Command {
     @Override
     public Description description() {
         return Description.of("backup create", "back up a cluster to a directory, bucket or archive")
-                .details("Stores one restore point with the state of the cluster when the command begins: topics,"
-                        + " records, offsets of consumer groups, configs, users with their password hashes, ACLs"
-                        + " and quotas. Transactions are whole. If records are deleted or compacted before they"
-                        + " are stored, or a partition is unavailable, the restore point has a later state, and a"
-                        + " warning names its time. The other backup commands read it like a continuous backup."
-                        + " Only its owner can read a file or directory that it creates.")
+                .details("Stores one restore point with the state of the cluster at one moment while the command runs:"
+                        + " topics, records, offsets of consumer groups, configs, users with their password"
+                        + " hashes, ACLs and quotas. Transactions are whole. It has everything that was"
+                        + " acknowledged before the command, unless that is deleted or overwritten before the"
+                        + " command ends. A warning names such topics and trimmed offsets, but no users, consumer"
+                        + " groups or compacted values. The other backup commands read it like a continuous"
+                        + " backup. Only its owner can read a file or directory that it creates.")
                 .details("It needs the permissions to alter the cluster and to read all topics. By default only each"
                         + " request has a timeout, of 30 s; --timeout sets one for the whole command.")
                 .arguments(DESTINATION)
@@ -262,8 +263,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
                 var backup = new OneOffBackup(store, settings, mode);
                 var point = backup.store();
                 bar.clear();
-                // The writer makes one cut of its own, and further ones only if it can't store that one.
-                LaterState.warning(first, point, cluster.cuts() > 2).ifPresent(invocation::warn);
+                DeletedMeanwhile.warning(first, point).ifPresent(invocation::warn);
                 try {
                     backup.deleteLeftovers();
                 } catch (IOException e) {

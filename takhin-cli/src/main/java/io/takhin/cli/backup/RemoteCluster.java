@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +44,6 @@ final class RemoteCluster implements ClusterSource {
     private static final Duration RETRY = Duration.ofMillis(50);
 
     private final Semaphore largeUploads = new Semaphore(LARGE_UPLOADS_MAX);
-    private final AtomicInteger cuts = new AtomicInteger();
     private final AdminClient client;
 
     /** Deadline for all requests together, by {@link System#nanoTime}. */
@@ -78,15 +76,9 @@ final class RemoteCluster implements ClusterSource {
         return sizeBytes;
     }
 
-    /** The number of cuts so far. */
-    int cuts() {
-        return cuts.get();
-    }
-
     @Override
     public Cut cut() {
         var cut = client.call(AdminMethods.BACKUP_CUT, new Cut.Request(), left());
-        cuts.incrementAndGet();
         topics = topicsOf(cut);
         sizeBytes = cut.extents().stream().mapToLong(Cut.Extent::sizeBytes).sum();
         large = cut.extents().stream()

@@ -273,38 +273,9 @@ class OneOffBackupTest {
         assertEquals(ExitCode.OK, cli.run("backup", "create", directory + "/a.zip"), cli::err);
 
         // Then
-        assertTrue(cli.err().contains("until then, including topic scratch, 3 old offsets of orders\n"), cli::err);
+        assertTrue(cli.err().contains("while it ran: topic scratch, 3 old offsets of orders\n"), cli::err);
         assertEquals(ExitCode.OK, cli.run("backup", "create", directory + "/b.zip"), cli::err);
-        assertEquals(1, cli.err().split("the cluster changed", -1).length - 1, cli::err);
-    }
-
-    @Test
-    void warnsOfALaterStateEvenIfNoOffsetIsMissing() {
-        // Given: the writer's first cut is not consistent
-        var now = cluster.cut();
-        var empty = new Cut(
-                now.clusterId(),
-                now.metadata(),
-                now.term(),
-                0,
-                List.of(new Cut.Extent(now.extents().getFirst().topic(), 0, 0, 0, 0, 0, 0, false)),
-                List.of());
-        var inconsistent = new Cut(
-                empty.clusterId(),
-                empty.metadata(),
-                empty.term(),
-                0,
-                empty.extents(),
-                List.of("a partition has moved"));
-        var cuts = new AtomicInteger();
-        var cli = new CliRun(new FakeAdminClient()
-                .answering(AdminMethods.BACKUP_CUT, _ -> cuts.getAndIncrement() == 1 ? inconsistent : empty));
-
-        // When
-        assertEquals(ExitCode.OK, cli.run("backup", "create", directory + "/a.zip"), cli::err);
-
-        // Then
-        assertTrue(cli.err().contains("lacks whatever was deleted or compacted until then\n"), cli::err);
+        assertEquals(1, cli.err().split("the backup lacks", -1).length - 1, cli::err);
     }
 
     private interface Action {

@@ -5,24 +5,20 @@ import io.takhin.common.backup.Gap;
 import io.takhin.common.backup.RestorePoint;
 import io.takhin.common.backup.write.Cut;
 import io.takhin.common.model.TopicNames;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/**
- * Warns when the restore point of {@code backup create} has a later state than the cluster had when the command began.
- * Anything may have been deleted in between, but two cuts show only topics and offsets.
- */
-final class LaterState {
+/** What the cluster had when {@code backup create} began, and had deleted before the cut of the restore point. */
+final class DeletedMeanwhile {
 
     private static final int TOPICS_LISTED = 10;
 
-    private LaterState() {}
+    private DeletedMeanwhile() {}
 
-    /** The warning; empty if no cut was repeated, and the restore point has all offsets of the first cut. */
-    static Optional<String> warning(Cut first, RestorePoint point, boolean isRepeated) {
+    /** The warning for the user; empty if the restore point has all offsets of the first cut. */
+    static Optional<String> warning(Cut first, RestorePoint point) {
         var names = first.metadata().names();
         var kept = point.metadata().names();
         Predicate<String> matters = topic -> !TopicNames.isInternal(topic) && !Gap.isExpectedIn(topic);
@@ -43,13 +39,10 @@ final class LaterState {
                 .forEach(topic -> lacking.add("topic " + topic));
         trimmed.forEach((topic, offsets) -> lacking.add(Text.count(offsets, "old offset") + " of " + topic));
         int more = lacking.size() - TOPICS_LISTED;
-        if (lacking.isEmpty() && !isRepeated) {
-            return Optional.empty();
-        }
-        return Optional.of("the cluster changed while the backup ran, so the backup has the state of "
-                + Instant.ofEpochMilli(point.key().timeMs()) + " and lacks whatever was deleted or compacted until then"
-                + (lacking.isEmpty() ? "" : ", including ")
-                + String.join(", ", lacking.subList(0, Math.min(lacking.size(), TOPICS_LISTED)))
-                + (more > 0 ? ", and records of " + Text.count(more, "more topic") : ""));
+        return lacking.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the backup lacks what was deleted, trimmed or expired while it ran: "
+                        + String.join(", ", lacking.subList(0, Math.min(lacking.size(), TOPICS_LISTED)))
+                        + (more > 0 ? ", and records of " + Text.count(more, "more topic") : ""));
     }
 }
