@@ -9,7 +9,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.network.ListenerName;
 
-/** The cluster's nodes as Kafka brokers, with the addresses of the listener that a client is connected to. */
+/**
+ * The cluster's nodes as Kafka brokers, with the addresses of the listener that a client is connected to. A response
+ * that has a field for the rack must set it: Kafka's consumer takes a node with another rack for a second node, sends
+ * both a fetch in the same session, and can then return records twice.
+ */
 public final class Brokers {
 
     private Brokers() {}

@@ -67,7 +67,8 @@ record FetchResponseBuilder(Partitions backend) {
                             .add(new NodeEndpoint()
                                     .setNodeId(node.id())
                                     .setHost(node.host())
-                                    .setPort(node.port())));
+                                    .setPort(node.port())
+                                    .setRack(node.rack())));
         }
     }
 }

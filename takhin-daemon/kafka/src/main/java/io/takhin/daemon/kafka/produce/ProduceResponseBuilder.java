@@ -79,7 +79,8 @@ record ProduceResponseBuilder(Partitions backend, ListenerName listener) {
                             .add(new NodeEndpoint()
                                     .setNodeId(node.id())
                                     .setHost(node.host())
-                                    .setPort(node.port())));
+                                    .setPort(node.port())
+                                    .setRack(node.rack())));
         }
     }
 }
