@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +99,24 @@ class RecentReadsTest {
         // Then
         assertSame(first.records(), shared.records());
         assertNotSame(first.records(), later.records());
+    }
+
+    @Test
+    void saysWhetherALaterSegmentFollows() throws IOException {
+        // Given
+        topic = store.create("rolled", 1, Map.of("internal.segment.bytes", "15000"));
+        TestStore.commit(store.log(topic), 0, TestStore.batch("v".repeat(10_000)));
+        var whileLast = read(0);
+
+        // When
+        TestStore.commit(store.log(topic), 0, TestStore.batch("v".repeat(10_000)));
+
+        // Then
+        assertEquals(
+                List.of(false, true, false),
+                Stream.of(whileLast, read(0), read(1))
+                        .map(ReadResult::isOlderSegment)
+                        .toList());
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.List;
  * @param lastStableOffset the first offset of an open transaction, otherwise the high watermark
  * @param aborted the aborted transactions among the records, for read-committed readers
  * @param expirations the tombstones and transaction markers that the log no longer had when these batches were read
+ * @param isOlderSegment whether the batches are not in the last segment, so that a repeated read returns no more
  */
 public record ReadResult(
         RecordSlice records,
@@ -18,7 +19,19 @@ public record ReadResult(
         long highWatermark,
         long lastStableOffset,
         List<AbortedTxn> aborted,
-        Expirations expirations) {
+        Expirations expirations,
+        boolean isOlderSegment) {
+
+    /** A result that may grow with further appends. */
+    public ReadResult(
+            RecordSlice records,
+            long startOffset,
+            long highWatermark,
+            long lastStableOffset,
+            List<AbortedTxn> aborted,
+            Expirations expirations) {
+        this(records, startOffset, highWatermark, lastStableOffset, aborted, expirations, false);
+    }
 
     /** A result without batches, or of a log in which nothing has expired. */
     public ReadResult(

@@ -34,7 +34,7 @@ record FetchSource(
     @Override
     public boolean isComplete(List<FetchedPartition> fetched) {
         return fetched.isEmpty()
-                || fetched.stream().anyMatch(each -> each.failed() || each.redirected())
+                || fetched.stream().anyMatch(each -> each.failed() || each.redirected() || each.isOlderSegment())
                 || fetched.stream().mapToLong(FetchedPartition::sizeBytes).sum() >= limits.bytesMin();
     }
 

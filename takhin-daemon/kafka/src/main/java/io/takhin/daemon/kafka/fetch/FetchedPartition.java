@@ -9,11 +9,12 @@ import org.apache.kafka.common.requests.FetchResponse;
  *
  * @param data its part of the response
  * @param behind whether this replica lags behind the requested offset, which the client knows from another replica
+ * @param isOlderSegment whether the records are not in the last segment, so that waiting would add none
  */
-record FetchedPartition(FetchKey key, PartitionData data, boolean behind) {
+record FetchedPartition(FetchKey key, PartitionData data, boolean behind, boolean isOlderSegment) {
 
     FetchedPartition(FetchKey key, PartitionData data) {
-        this(key, data, false);
+        this(key, data, false, false);
     }
 
     static FetchedPartition refused(FetchKey key, Errors error) {

@@ -130,7 +130,8 @@ final class ReadPass {
         var key = next.key();
         return switch (outcome) {
             case Outcome.Done<ReadResult>(var read) ->
-                new FetchedPartition(key, data(key, read), next.position().offset() > read.highWatermark());
+                new FetchedPartition(
+                        key, data(key, read), next.position().offset() > read.highWatermark(), read.isOlderSegment());
             case Outcome.Rejected<ReadResult>(var rejection) ->
                 FetchedPartition.refused(key, KafkaErrors.of(rejection.reason()));
             case Outcome.Unknown<ReadResult> _ -> FetchedPartition.refused(key, Errors.NOT_LEADER_OR_FOLLOWER);

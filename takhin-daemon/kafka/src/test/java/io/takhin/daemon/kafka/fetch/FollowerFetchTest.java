@@ -2,16 +2,21 @@ package io.takhin.daemon.kafka.fetch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.record.Expirations;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.MetadataEvent;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.ReplicaAssignment;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.kafka.TestContexts;
+import io.takhin.daemon.kafka.api.Brokers;
+import io.takhin.daemon.kafka.api.Reply;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.Subscription;
@@ -33,9 +38,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -51,6 +60,8 @@ class FollowerFetchTest {
     private volatile long highWatermark = 5;
     private volatile boolean leads;
     private boolean isFollowerAlive = true;
+    private boolean isOlderSegment;
+    private int bytesMin = 1;
     private volatile Runnable signal = () -> {};
 
     private record Bytes(int sizeBytes) implements RecordSlice {
@@ -79,6 +90,7 @@ class FollowerFetchTest {
                     case "metadata" -> metadata;
                     case "nodeId" -> 1;
                     case "nodes" -> List.of(node(1, "x", true), node(2, "y", isFollowerAlive), node(3, "y", true));
+                    case "cluster" -> new ClusterView("c", 1, OptionalInt.of(1), List.of(node(2, "y", true)), true, "");
                     case "leader" -> Outcome.done(new PartitionLeader(leads, EPOCH));
                     case "status" ->
                         Outcome.done(new PartitionStatus(
@@ -104,7 +116,14 @@ class FollowerFetchTest {
         long end = highWatermark;
         return request.offset() < 2 || (leads && request.offset() > end)
                 ? Outcome.reject(Reason.OFFSET_OUT_OF_RANGE, "not in the log")
-                : Outcome.done(new ReadResult(new Bytes(request.offset() < end ? 100 : 0), 2, end, end, List.of()));
+                : Outcome.done(new ReadResult(
+                        new Bytes(request.offset() < end ? 100 : 0),
+                        2,
+                        end,
+                        end,
+                        List.of(),
+                        Expirations.NONE,
+                        isOlderSegment));
     }
 
     private CompletableFuture<List<FetchedPartition>> fetch(
@@ -114,7 +133,7 @@ class FollowerFetchTest {
                         backend(),
                         replicas,
                         List.of(new RequestedPartition(KEY, new FetchPosition(offset, 1000, epoch))),
-                        new FetchLimits(1, 1000, waitMs, Isolation.READ_UNCOMMITTED))
+                        new FetchLimits(bytesMin, 1000, waitMs, Isolation.READ_UNCOMMITTED))
                 .poll(executor);
     }
 
@@ -129,6 +148,37 @@ class FollowerFetchTest {
 
     private static ClusterView.Node node(int id, String rack, boolean alive) {
         return new ClusterView.Node(id, "", "host:" + id, "", true, alive, "", 0, Map.of(), rack, Map.of());
+    }
+
+    @Test
+    void namesTheLeaderWithTheRackThatMetadataHas() {
+        // Given
+        var context = TestContexts.of(ApiKeys.FETCH, (short) 16);
+        var refused = FetchedPartition.refused(KEY, Errors.NOT_LEADER_OR_FOLLOWER);
+
+        // When
+        var reply = (Reply.Answer) new FetchResponseBuilder(backend()).of(context, 0, List.of(refused));
+
+        // Then
+        var leader = ((FetchResponse) reply.response()).data().nodeEndpoints().find(2);
+        assertEquals(
+                Brokers.of(backend().cluster(), context.listenerName),
+                List.of(new Node(leader.nodeId(), leader.host(), leader.port(), leader.rack())));
+    }
+
+    @Test
+    void waitsForTheMinimumSizeOnlyInTheLastSegment() throws Exception {
+        // Given
+        bytesMin = 500;
+        var inLast = fetch(inRack(""), 3, EPOCH, 600_000);
+        assertThrows(TimeoutException.class, () -> inLast.get(100, TimeUnit.MILLISECONDS));
+
+        // When
+        isOlderSegment = true;
+        var inOlder = fetch(inRack(""), 3, EPOCH, 600_000);
+
+        // Then
+        assertEquals(100, inOlder.get(30, TimeUnit.SECONDS).getFirst().sizeBytes());
     }
 
     @Test

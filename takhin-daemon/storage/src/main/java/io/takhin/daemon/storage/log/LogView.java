@@ -93,7 +93,9 @@ public record LogView(LogFiles files, Manifest manifest, long highWatermark, lon
                 highWatermark,
                 stableOffset,
                 range.aborted(),
-                manifest.expirations()));
+                manifest.expirations(),
+                range.records().sizeBytes() > 0
+                        && range.endOffset() <= manifest.segments().getLast().baseOffset()));
     }
 
     /** Collects the batches of a read. */
