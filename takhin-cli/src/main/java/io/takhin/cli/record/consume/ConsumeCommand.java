@@ -106,12 +106,12 @@ public record ConsumeCommand(Clients clients) implements Command {
     @Override
     public Description description() {
         return Description.of("consume", "print the records of topics")
-                .details("Prints records as they arrive, in order for each partition. By default it starts at the first"
-                        + " record and follows until Ctrl-C. --from and --to are evaluated once, at the start; an"
-                        + " empty range prints nothing and exits 0. --to N ends earlier in a partition with fewer"
-                        + " records. A warning names a transaction that is still open: --to end and --tail stop"
-                        + " there, and --to with an offset or a time waits for it. If the node fails, the"
-                        + " command continues at another one, each record once.")
+                .details("Prints records as they arrive, in order for each partition. By default it starts at the"
+                        + " first record and follows until Ctrl-C. --from and --to are evaluated once, at the"
+                        + " start; an empty range prints nothing and exits 0. --to N ends earlier in a partition"
+                        + " with fewer records. With --to or --tail, a warning names a transaction that is still"
+                        + " open: --to end and --tail stop there, and --to with an offset or a time waits for it."
+                        + " If the node fails, the command continues at another one, each record once.")
                 .details(
                         "In a pipe each value is a line. On a terminal partition, offset, time, headers and key precede"
                                 + " the value, JSON is indented, and control characters are escaped.")

@@ -10,6 +10,7 @@ import io.takhin.cli.record.data.DeletedOffsets;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.common.admin.client.AdminClient;
+import io.takhin.common.admin.stream.ConsumeMessage;
 import io.takhin.common.admin.stream.ConsumeMessage.Range;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.Frame;
@@ -63,7 +64,7 @@ final class Consumption {
             throws IOException, InterruptedException {
         boolean complete = false;
         try (var stream = new ResumableStream(client, request, openTimeout, this::leftNs, invocation::note)) {
-            warnOfOpenTransactions(stream);
+            warnOfOpenTransactions(invocation, stream.opened());
             if (request.search() != null) {
                 search = Optional.of(new SearchProgress(new ProgressBar(invocation), stream.ranges()));
             }
@@ -98,10 +99,11 @@ final class Consumption {
         }
     }
 
-    private void warnOfOpenTransactions(ResumableStream stream) {
-        var open = stream.openTransactions();
+    /** Warns if transactions stop or delay a read. */
+    static void warnOfOpenTransactions(Invocation invocation, ConsumeMessage.Opened opened) {
+        var open = opened.openTransactions();
         if (!open.isEmpty()) {
-            var range = stream.ranges().get(open.getFirst().range());
+            var range = opened.ranges().get(open.getFirst().range());
             invocation.warn("a transaction is open at offset " + open.getFirst().offset() + " of " + range.topic() + "-"
                     + range.partition()
                     + (open.size() > 1 ? " and in " + Text.count(open.size() - 1, "more partition") : "")

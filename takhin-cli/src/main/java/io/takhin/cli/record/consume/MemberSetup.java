@@ -36,6 +36,8 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
         MANUAL
     }
 
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+
     static final Option<Optional<String>> GROUP = Option.value(
                     "-g, --group",
                     "GROUP",
@@ -132,14 +134,27 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
         } else {
             // One client for all lookups remembers which node answers.
             try (var client = clients.open(invocation.globals())) {
+                if (toEnd && request.readCommitted()) {
+                    warnOfOpenTransactions(client);
+                }
                 ConsumerGroupConsumption.run(invocation, membership, writer, topic -> topicId(client, topic));
             }
         }
     }
 
+    /** Kafka's consumer can't tell an open transaction from the end of a partition, so this reads an empty range. */
+    private void warnOfOpenTransactions(AdminClient client) {
+        var empty = new ConsumeRequest(request.topics(), List.of(), OffsetSpec.END, OffsetSpec.END, true, false);
+        try (var stream = client.consume(empty, LOOKUP_TIMEOUT)) {
+            Consumption.warnOfOpenTransactions(invocation, stream.opened());
+        } catch (TakhinException e) {
+            // The member looks up the same offsets, and retries or reports the failure.
+        }
+    }
+
     private static String topicId(AdminClient client, String topic) {
         // The member polls no records meanwhile, so the timeout is short.
-        return client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), Duration.ofSeconds(2))
+        return client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), LOOKUP_TIMEOUT)
                 .id();
     }
 

@@ -4,7 +4,7 @@ import io.takhin.common.Pause;
 import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.client.ConsumeStream;
 import io.takhin.common.admin.stream.ConsumeMessage.Deleted;
-import io.takhin.common.admin.stream.ConsumeMessage.OpenTransaction;
+import io.takhin.common.admin.stream.ConsumeMessage.Opened;
 import io.takhin.common.admin.stream.ConsumeMessage.Range;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.Frame;
@@ -99,9 +99,9 @@ final class ResumableStream implements AutoCloseable {
         return offset >= next[range];
     }
 
-    /** The transactions that were open when the current stream began; empty after a reconnect. */
-    List<OpenTransaction> openTransactions() {
-        return stream.opened().openTransactions();
+    /** The first message of the current stream. */
+    Opened opened() {
+        return stream.opened();
     }
 
     /** See {@link ConsumeStream#deleted}. */

@@ -261,6 +261,9 @@ class SearchIT {
             var stopped = run("consume", topic, "--from", "3", "--to", "end");
             assertEquals("", stopped.out());
             assertTrue(stopped.err().contains("a transaction is open at offset 0 of " + topic + "-0:"), stopped::err);
+            assertTrue(
+                    run("consume", topic, "--group", topic, "--to", "end").err().contains("is open"));
+            assertFalse(run("consume", topic, "--from", "3", "--to", "3").err().contains("is open"));
             assertEquals("", run("consume", topic, "--tail", "1", "--to", "4").out());
             run(ExitCode.DEADLINE, (command + " --timeout 1s").split(" "));
 

@@ -59,14 +59,14 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
         var cursors = new ArrayList<Cursor>();
         var open = new ArrayList<ConsumeMessage.OpenTransaction>();
         for (int i = 0; i < ids.size(); i++) {
-            long stable = visible.get(i).end();
-            if (earlierEnds != null && ends != null && stable < earlierEnds.get(i) && stable <= ends.get(i)) {
-                open.add(new ConsumeMessage.OpenTransaction(i, stable));
-            }
             long start = starts.get(i);
             // An end offset beyond the partition's present end might never be reached.
             @Nullable
             Long end = ends == null ? null : Math.max(start, available.get(i).within(ends.get(i)));
+            long stable = visible.get(i).end();
+            if (earlierEnds != null && end != null && stable < earlierEnds.get(i) && isHeldUp(start, end, stable)) {
+                open.add(new ConsumeMessage.OpenTransaction(i, stable));
+            }
             var topic = owners.get(i);
             int number = ids.get(i).partition();
             var range = new ConsumeMessage.Range(
@@ -90,6 +90,11 @@ record Ranges(Partitions backend, ConsumeRequest request, Call call) {
         return position != null
                 && (position.kind() == OffsetSpec.Kind.OFFSET || position.kind() == OffsetSpec.Kind.TIME)
                 && (request.search() == null || request.search().newest() == 0);
+    }
+
+    /** Whether a transaction that begins at an offset delays a range, or has shortened it. */
+    private boolean isHeldUp(long start, long end, long transaction) {
+        return isAbsolute(request.to()) ? end > Math.max(start, transaction) : end >= transaction;
     }
 
     /** Whether the stream has no end and covers all partitions, including those that are added later. */
