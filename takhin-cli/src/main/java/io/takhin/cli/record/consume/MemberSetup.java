@@ -97,10 +97,9 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
                 for (var topic : request.topics()) {
                     client.call(AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), timeout);
                 }
-            } else if (toEnd) {
-                // The end offsets can be pinned only once the topics exist. Opening an empty stream waits for that.
-                var empty = new ConsumeRequest(request.topics(), List.of(), OffsetSpec.END, OffsetSpec.END, true, true);
-                client.consume(empty, openTimeout).close();
+            }
+            if (toEnd) {
+                readEnds(client, openTimeout);
             }
             isNew = share.isPresent()
                     && ShareGroupConsumption.createIfMissing(invocation, client, share.get(), request, timeout);
@@ -134,21 +133,26 @@ record MemberSetup(Clients clients, Invocation invocation, ConsumeRequest reques
         } else {
             // One client for all lookups remembers which node answers.
             try (var client = clients.open(invocation.globals())) {
-                if (toEnd && request.readCommitted()) {
-                    warnOfOpenTransactions(client);
-                }
                 ConsumerGroupConsumption.run(invocation, membership, writer, topic -> topicId(client, topic));
             }
         }
     }
 
-    /** Kafka's consumer can't tell an open transaction from the end of a partition, so this reads an empty range. */
-    private void warnOfOpenTransactions(AdminClient client) {
-        var empty = new ConsumeRequest(request.topics(), List.of(), OffsetSpec.END, OffsetSpec.END, true, false);
-        try (var stream = client.consume(empty, LOOKUP_TIMEOUT)) {
+    /**
+     * Opens an empty stream. It waits for missing topics if requested, so that their end offsets can be pinned, and it
+     * names open transactions, which Kafka's consumer can't tell from the end of a partition.
+     */
+    private void readEnds(AdminClient client, Duration openTimeout) {
+        boolean waits = request.waitTopic();
+        var end = OffsetSpec.END;
+        var empty = new ConsumeRequest(request.topics(), List.of(), end, end, request.readCommitted(), waits);
+        try (var stream = client.consume(empty, waits ? openTimeout : LOOKUP_TIMEOUT)) {
             Consumption.warnOfOpenTransactions(invocation, stream.opened());
         } catch (TakhinException e) {
-            // The member looks up the same offsets, and retries or reports the failure.
+            // Otherwise the member looks up the same offsets, and waits for a partition without a leader.
+            if (waits) {
+                throw e;
+            }
         }
     }
 
