@@ -6,7 +6,7 @@
 set -euo pipefail
 bench=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 case ${1:-} in
-  '') compare=(-r 5 -m 256 -w 300) copy=(-r 5 -m 10240) ;;
+  '') compare=(-r 5 -m 256 -w 100) copy=(-r 5 -m 10240) ;;
   -q) compare=(-r 3 -m 128 -w 15) copy=(-r 3 -m 2048) ;;
   *) echo 'usage: goals.sh [-q]' >&2 && exit 2 ;;
 esac
@@ -17,8 +17,9 @@ fi
 results=$(mktemp)
 trap 'rm "$results"' EXIT
 
+# The capacity comes first, because it warms the nodes fastest.
 {
-  "$bench/compare.sh" "${compare[@]}" -g 1,3 -s java large-1k capacity consume cold-read {keyed,transaction}:disks {keyed,transaction}:zones outage
+  "$bench/compare.sh" "${compare[@]}" -g 1,3 -s capacity java large-1k consume cold-read {keyed,transaction}:disks {keyed,transaction}:zones outage
   "$bench/copy.sh" "${copy[@]}" -g 1,3
 } | tee "$results" >&2
 
@@ -69,7 +70,6 @@ for condition in 'disks:slow syncs' 'zones:slow syncs and zones'; do
 done
 row 'copying to a new node, unthrottled ÷ `cp` with a sync' copy 1 cp MB/s least 0.5
 row 'the longest wait after a kill of all nodes ÷ Kafka' outage 1 kafka ms most 0.5
-row 'resident memory, Java client ÷ Kafka' java 3 kafka MiB most 0.5
-row '… at capacity' capacity 3 kafka MiB
+row 'resident memory after these writes ÷ Kafka' java 3 kafka MiB most 0.5
 awk '$1 == "=" && $3 == "warm-up" { cut = cut " " $2 } $1 == "=" && $3 == "stolen" && $4 > stolen { stolen = $4 }
   END { printf "\nThe host withheld at most %d %% of the CPU time.%s\n", stolen, cut ? " The time limit ended the warm-up of:" cut : "" }' "$results"
