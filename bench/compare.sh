@@ -3,7 +3,7 @@
 #   compare.sh [OPTION...] [CASE...]    default: all cases
 #   -r ROUNDS -m MIB -p PARTITIONS -n NODES    default: 5 rounds of 300 MiB, 6 partitions, 3 nodes
 #   -g GROUPS   the numbers of data groups, such as 1,3, with a cluster for each. More than one also selects G1
-#   -w SECONDS  ends the warm-up of each case after this time
+#   -w SECONDS  ends the warm-up of each case after this time. The first case gets three times as long, because it also warms the code that all share
 #   -s          ShortestPath.java takes turns too, in the cases capacity, java, large-1k and keyed:disks
 #   -b TAKHIN   another version of takhin takes the place of Kafka, except in the cases spread, clients and tls
 # Cases: large-1k large-100      kcat with acks=all and idempotence, batches of 64 KiB, records of 1 KiB and 100 B
@@ -36,7 +36,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$bench_root/bench/cluster.sh"
 source "$bench_root/bench/cloud.sh"
 
-arguments=("$@") rounds=5 mib=300 partitions=6 before='' shortest='' warm_seconds=1000000 groups=($(($(nproc) < 4 ? 1 : 3)))
+arguments=("$@") rounds=5 mib=300 partitions=6 before='' shortest='' warm_seconds=1000000 warmed_cases=0 groups=($(($(nproc) < 4 ? 1 : 3)))
 while getopts r:m:p:n:g:w:sb: option; do
   case $option in
     r) rounds=$OPTARG ;;
@@ -286,7 +286,7 @@ make_room() { # CASE
 
 # warm_up CASE: all clusters get the same number of rounds, because a cost can stay level for some rounds and then fall again.
 warm_up() {
-  local side figures cost round used is_warm=0 end=$((SECONDS + warm_seconds))
+  local side figures cost round used is_warm=0 end=$((SECONDS + (warmed_cases++ ? 1 : 3) * warm_seconds))
   local -A lowest=() flat=() quiet=() costs=()
   for ((round = 1; !is_warm && SECONDS < end; round++)); do
     ((round <= 60)) || die "a cost is still falling after 60 rounds: ${costs[*]}"
