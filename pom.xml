@@ -65,10 +65,14 @@
     <version.jmh>1.37</version.jmh>
     <!-- The JOSE library that Kafka uses: 300 KB, and no dependency but SLF4J. -->
     <version.jose4j>0.9.7</version.jose4j>
+    <!-- The newest release for Jackson 2. -->
+    <version.json-schema>2.0.8</version.json-schema>
     <version.jspecify>1.0.1</version.jspecify>
     <version.junit>5.14.4</version.junit>
     <!-- Exactly this one: takhin compiles against Kafka's internals, and nearly every minor release changes some. -->
     <version.kafka>4.4.0</version.kafka>
+    <!-- The runtime of Wire and Okio. -->
+    <version.kotlin>2.4.21</version.kotlin>
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.maven-artifact>3.9.16</version.maven-artifact>
     <!-- The codecs of kafka-clients; LZ4 and Snappy are newer than in its release 4.4.0, which names 1.11.2 and 1.1.10.7. -->
@@ -80,7 +84,9 @@
     <!-- The one that kafka-server-common was built with. -->
     <version.pcollections>4.0.2</version.pcollections>
     <version.picocli>4.7.7</version.picocli>
-    <version.protobuf>4.33.1</version.protobuf>
+    <version.protobuf>4.36.2</version.protobuf>
+    <!-- Has the files below google/type, which Protobuf schemas import without a reference. -->
+    <version.protobuf-common>2.85.0</version.protobuf-common>
     <version.ratis>3.3.0</version.ratis>
     <!-- The one that kafka-group-coordinator was built with. -->
     <version.re2j>1.8</version.re2j>
@@ -88,6 +94,7 @@
     <version.snappy>1.1.10.11</version.snappy>
     <version.system-stubs>2.1.8</version.system-stubs>
     <version.testcontainers>2.0.5</version.testcontainers>
+    <version.wire>7.2.2</version.wire>
     <version.zstd>1.5.7-17</version.zstd>
   </properties>
 
@@ -146,6 +153,11 @@
       <dependency>
         <groupId>io.takhin</groupId>
         <artifactId>takhin-mirror</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.takhin</groupId>
+        <artifactId>takhin-registry</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -606,6 +618,65 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${version.protobuf}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.api.grpc</groupId>
+        <artifactId>proto-google-common-protos</artifactId>
+        <version>${version.protobuf-common}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <!-- For tests: real .proto files, with the descriptors that protoc has made of them. -->
+      <dependency>
+        <groupId>io.opentelemetry.proto</groupId>
+        <artifactId>opentelemetry-proto</artifactId>
+        <version>1.11.0-alpha</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <!-- For its parser of .proto files, which needs none of the generators of code. -->
+      <dependency>
+        <groupId>com.squareup.wire</groupId>
+        <artifactId>wire-schema-jvm</artifactId>
+        <version>${version.wire}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>javapoet</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.squareup</groupId>
+            <artifactId>kotlinpoet-jvm</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.kotlin</groupId>
+        <artifactId>kotlin-stdlib</artifactId>
+        <version>${version.kotlin}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${version.json-schema}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -171,9 +171,9 @@ _takhin_value() {
     'user passwd --password-file') REPLY='file' ;;
     'user passwd --current-password-file') REPLY='file' ;;
     'user alter --super') REPLY='yes no' ;;
-    'acl allow --type') REPLY='topic group cluster transactional-id delegation-token user' ;;
+    'acl allow --type') REPLY='topic group cluster transactional-id delegation-token user subject' ;;
     'acl allow --host') REPLY='' ;;
-    'acl deny --type') REPLY='topic group cluster transactional-id delegation-token user' ;;
+    'acl deny --type') REPLY='topic group cluster transactional-id delegation-token user subject' ;;
     'acl deny --host') REPLY='' ;;
     'quota set --user') REPLY='user' ;;
     'quota set --client') REPLY='' ;;

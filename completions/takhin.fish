@@ -814,7 +814,7 @@ function __takhin_options
                 '--help' 'print this help'
         case 'acl allow'
             printf '%s\t%s\n' \
-                '--type' 'type of the resource: topic (default), group, transactional-id, cluster' \
+                '--type' 'type of the resource: topic (default), group, transactional-id, subject, cluster' \
                 '--prefix' 'apply to all names that begin with NAME' \
                 '--host' 'apply only to this client IP address' \
                 '--remove' 'remove the entry' \
@@ -831,7 +831,7 @@ function __takhin_options
                 '--help' 'print this help'
         case 'acl deny'
             printf '%s\t%s\n' \
-                '--type' 'type of the resource: topic (default), group, transactional-id, cluster' \
+                '--type' 'type of the resource: topic (default), group, transactional-id, subject, cluster' \
                 '--prefix' 'apply to all names that begin with NAME' \
                 '--host' 'apply only to this client IP address' \
                 '--remove' 'remove the entry' \
@@ -1687,11 +1687,11 @@ function __takhin_value
         case 'user alter --super'
             echo 'yes no'
         case 'acl allow --type'
-            echo 'topic group cluster transactional-id delegation-token user'
+            echo 'topic group cluster transactional-id delegation-token user subject'
         case 'acl allow --host'
             echo ''
         case 'acl deny --type'
-            echo 'topic group cluster transactional-id delegation-token user'
+            echo 'topic group cluster transactional-id delegation-token user subject'
         case 'acl deny --host'
             echo ''
         case 'quota set --user'

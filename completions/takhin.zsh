@@ -942,7 +942,7 @@ _takhin_options() {
       ;;
     ('acl allow')
       reply=(
-        '--type:type of the resource: topic (default), group, transactional-id, cluster'
+        '--type:type of the resource: topic (default), group, transactional-id, subject, cluster'
         '--prefix:apply to all names that begin with NAME'
         '--host:apply only to this client IP address'
         '--remove:remove the entry'
@@ -961,7 +961,7 @@ _takhin_options() {
       ;;
     ('acl deny')
       reply=(
-        '--type:type of the resource: topic (default), group, transactional-id, cluster'
+        '--type:type of the resource: topic (default), group, transactional-id, subject, cluster'
         '--prefix:apply to all names that begin with NAME'
         '--host:apply only to this client IP address'
         '--remove:remove the entry'
@@ -1889,9 +1889,9 @@ _takhin_value() {
     ('user passwd --password-file') REPLY='file' ;;
     ('user passwd --current-password-file') REPLY='file' ;;
     ('user alter --super') REPLY='yes no' ;;
-    ('acl allow --type') REPLY='topic group cluster transactional-id delegation-token user' ;;
+    ('acl allow --type') REPLY='topic group cluster transactional-id delegation-token user subject' ;;
     ('acl allow --host') REPLY='' ;;
-    ('acl deny --type') REPLY='topic group cluster transactional-id delegation-token user' ;;
+    ('acl deny --type') REPLY='topic group cluster transactional-id delegation-token user subject' ;;
     ('acl deny --host') REPLY='' ;;
     ('quota set --user') REPLY='user' ;;
     ('quota set --client') REPLY='' ;;

@@ -25,6 +25,7 @@
     <module>admin</module>
     <module>backup</module>
     <module>mirror</module>
+    <module>registry</module>
     <module>app</module>
   </modules>
 

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>takhin-schema</artifactId>
   <name>takhin-schema</name>
-  <description>Decodes values with a schema registry. Loaded on demand: by `takhin consume --decode`, and by a daemon with ui.schemaRegistry.</description>
+  <description>Parses and compares schemas, and decodes values with a schema registry. Loaded on demand: by `takhin consume --decode`, and by a daemon that uses or is a schema registry.</description>
 
   <dependencies>
     <dependency>
@@ -32,6 +32,28 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.api.grpc</groupId>
+      <artifactId>proto-google-common-protos</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.squareup.wire</groupId>
+      <artifactId>wire-schema-jvm</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.takhin</groupId>
+      <artifactId>takhin-testing</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -53,6 +53,10 @@
       <artifactId>takhin-mirror</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.takhin</groupId>
+      <artifactId>takhin-registry</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
@@ -108,11 +112,6 @@
       <scope>test</scope>
     </dependency>
     <!-- The services that takhin-cli has at run time. -->
-    <dependency>
-      <groupId>io.takhin</groupId>
-      <artifactId>takhin-schema</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>io.takhin</groupId>
       <artifactId>takhin-s3</artifactId>
@@ -197,6 +196,24 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <id>a client of schema registries</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/schema-clients</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.flink</groupId>
+                  <artifactId>flink-sql-avro-confluent-registry</artifactId>
+                  <version>2.3.0</version>
+                  <destFileName>flink.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
           <execution>
             <id>Kafka's tools</id>
             <phase>pre-integration-test</phase>

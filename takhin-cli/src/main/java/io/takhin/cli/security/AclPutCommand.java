@@ -39,7 +39,7 @@ public record AclPutCommand(Clients clients, Acl.Permission permission) implemen
     private static final Option<Acl.ResourceType> TYPE = Option.choice(
             "--type",
             "TYPE",
-            "type of the resource: topic (default), group, transactional-id, cluster",
+            "type of the resource: topic (default), group, transactional-id, subject, cluster",
             Acl.ResourceType.TOPIC);
     private static final Option<Boolean> PREFIX = Option.flag("--prefix", "apply to all names that begin with NAME");
     private static final Option<String> HOST =

@@ -1,44 +1,32 @@
 package io.takhin.schema;
 
-import java.util.HashSet;
-import java.util.Set;
-import org.apache.avro.Schema;
-import org.apache.avro.SystemLimitException;
+import io.takhin.schema.format.AvroSchema;
+import io.takhin.schema.format.ParsedSchema;
+import io.takhin.schema.format.SchemaType;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Decodes Avro's binary encoding. */
 final class AvroFormat {
 
-    static {
-        // Avro allocates the announced length before it reads a string, and has no other way to limit it.
-        // It reads these properties when it parses the first schema.
-        var bytesMax = Long.toString(Math.min(Runtime.getRuntime().maxMemory() / 16, 64 << 20));
-        for (var limit : new String[] {
-            SystemLimitException.MAX_BYTES_LENGTH_PROPERTY, SystemLimitException.MAX_STRING_LENGTH_PROPERTY
-        }) {
-            if (System.getProperty(limit) == null) {
-                System.setProperty(limit, bytesMax);
-            }
-        }
-    }
-
     private AvroFormat() {}
 
     static PayloadFormat of(Registry.Schema schema, Registry registry) {
-        var parser = new Schema.Parser();
-        parseReferences(parser, schema, registry, new HashSet<>());
-        var parsed = parser.parse(schema.text());
-        AvroSize.check(parsed);
-        return new AvroReader(parsed);
+        return new AvroReader(((AvroSchema) parse(schema, registry, new HashMap<>())).schema());
     }
 
-    private static void parseReferences(
-            Schema.Parser parser, Registry.Schema schema, Registry registry, Set<Registry.Reference> parsed) {
+    private static ParsedSchema parse(
+            Registry.Schema schema, Registry registry, Map<Registry.Reference, ParsedSchema> parsed) {
+        var references = new LinkedHashMap<String, ParsedSchema>();
         for (var reference : schema.references()) {
-            if (parsed.add(reference)) {
-                var referred = registry.schema(reference);
-                parseReferences(parser, referred, registry, parsed);
-                parser.parse(referred.text());
+            var known = parsed.get(reference);
+            if (known == null) {
+                known = parse(registry.schema(reference), registry, parsed);
+                parsed.put(reference, known);
             }
+            references.put(reference.name(), known);
         }
+        return ParsedSchema.parse(SchemaType.AVRO, schema.text(), references);
     }
 }

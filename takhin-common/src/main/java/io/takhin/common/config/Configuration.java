@@ -11,6 +11,7 @@ public record Configuration(
         @Doc("Transactions of Kafka clients.") TransactionsConfig transactions,
         @Doc("The listener for the admin RPC.") AdminConfig admin,
         @Doc("The web UI, which the admin listener serves.") WebUiConfig ui,
+        @Doc("The built-in schema registry.") SchemaRegistryConfig schemaRegistry,
         @Doc("The listener for health probes.") ProbesConfig probes,
         @Doc("Consensus.") RaftConfig raft,
         @Doc("TLS between the nodes of a cluster.") SecurityConfig security,

@@ -21,6 +21,11 @@ public final class TopicNames {
     /** The topic of the share coordinator. */
     public static final String SHARE_GROUP_STATE = "__share_group_state";
 
+    /**
+     * The topic of a schema registry, whether the built-in one or another. It is not internal, so it can be mirrored.
+     */
+    public static final String SCHEMAS = "_schemas";
+
     /** The topics that only Kafka's coordinators write to. */
     private static final Set<String> INTERNAL = Set.of(CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE);
 

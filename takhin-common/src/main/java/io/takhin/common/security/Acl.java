@@ -125,6 +125,10 @@ public record Acl(
         /** A delegation token. */
         DELEGATION_TOKEN,
         /** A user, for operations on behalf of others. */
-        USER
+        USER,
+        /**
+         * A subject of the schema registry. Kafka has no such type, so its tools neither show nor change these entries.
+         */
+        SUBJECT
     }
 }

@@ -249,6 +249,7 @@ class DaemonArchitectureTest {
     static final ArchRule recordsOfClientsEnterInOnePlace = noClasses()
             .that(not(assignableTo(RecordBatches.class))
                     .and(not(belongToAnyOf(ClientAppends.class, MirrorAppends.class)))
+                    .and(not(nameMatching(".*\\.registry\\.SchemaTopic")))
                     .and(not(nameMatching(COORDINATOR_WRITERS))))
             .should()
             .callMethodWhere(BACKEND_APPEND)

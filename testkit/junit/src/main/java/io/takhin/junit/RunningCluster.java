@@ -87,7 +87,9 @@ final class RunningCluster implements AutoCloseable {
     void start(int id) throws IOException {
         var voters = LocalNodes.voters(IntStream.rangeClosed(1, states.size()), nodes::raft);
         var out = Redirect.to(file(id, ".out").toFile());
-        nodes.start(id, file(id, ""), serve, environment, out, file(id, ".log"), "--initial-voters", voters);
+        var variables = new HashMap<>(environment);
+        variables.putIfAbsent("TAKHIN_SCHEMA_REGISTRY_LISTEN", nodes.registry(id));
+        nodes.start(id, file(id, ""), serve, variables, out, file(id, ".log"), "--initial-voters", voters);
         states.put(id, State.RUNNING);
     }
 

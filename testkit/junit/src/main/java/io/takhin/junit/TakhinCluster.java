@@ -84,6 +84,11 @@ public final class TakhinCluster
         return addresses(nodes::kafka);
     }
 
+    /** The value of {@code schema.registry.url}, with a URL for each node. It is known before the start as well. */
+    public String schemaRegistryUrl() {
+        return addresses(node -> "http://" + nodes.registry(node));
+    }
+
     /** The admin addresses, for {@code takhin --bootstrap}. Each serves the web UI as well. */
     public String adminServers() {
         return addresses(nodes::admin);

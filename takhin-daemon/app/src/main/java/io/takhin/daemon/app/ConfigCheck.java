@@ -91,6 +91,8 @@ public final class ConfigCheck {
             listeners.put("raft.listen", configuration.raft().listen());
         }
         NodeChecks.address(configuration.probes()).ifPresent(address -> listeners.put("probes.listen", address));
+        RegistryListener.address(configuration.schemaRegistry())
+                .ifPresent(address -> listeners.put("schemaRegistry.listen", address));
         var taken = new LinkedHashMap<HostPort, String>();
         listeners.forEach((key, address) -> {
             var other = address.port() == 0 ? null : taken.putIfAbsent(address, key);

@@ -7,9 +7,11 @@ import io.takhin.common.config.HostPort;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.error.UnsupportedLevelException;
+import io.takhin.daemon.admin.AdminOptions;
 import io.takhin.daemon.admin.AdminPorts;
 import io.takhin.daemon.admin.AdminServer;
 import io.takhin.daemon.admin.ProbeServer;
+import io.takhin.daemon.admin.access.AdminSecurity;
 import io.takhin.daemon.app.certificate.PresentedCertificates;
 import io.takhin.daemon.app.directory.DataDirectory;
 import io.takhin.daemon.app.directory.LogsStamp;
@@ -33,6 +35,7 @@ import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
 import io.takhin.daemon.port.log.OfflineReplica;
+import io.takhin.daemon.registry.NodeRegistry;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.validate.DecompressedSize;
 import java.io.IOException;
@@ -77,6 +80,7 @@ final class Daemon implements AutoCloseable {
     private final NodeChecks checks;
     private final ProbeRunner probe;
     private final @Nullable ProbeServer probes;
+    private final @Nullable RegistryListener registry;
     private final AdminServer admin;
 
     // Volatile: requests may arrive before the port is stored here.
@@ -142,8 +146,33 @@ final class Daemon implements AutoCloseable {
                         kafka::shareRecords,
                         kafka::mirrorLags));
         this.checks = new NodeChecks(backend, faults, closed::get, this::probeMetrics);
-        this.admin = startAdmin();
+        var options = adminOptions();
+        var logins = security.forAdmin(kafka.listeners().quotas());
+        this.admin = startAdmin(options, logins);
         this.probes = startProbes();
+        this.registry = startRegistry(options, logins);
+    }
+
+    private AdminOptions adminOptions() throws IOException {
+        try {
+            return AdminSettings.of(configuration, directory.path(), memory, version, withConsensus);
+        } catch (RuntimeException e) {
+            kafka.close();
+            throw e;
+        }
+    }
+
+    private @Nullable RegistryListener startRegistry(AdminOptions options, AdminSecurity logins) throws IOException {
+        try {
+            return RegistryListener.bind(configuration.schemaRegistry(), options, logins);
+        } catch (RuntimeException e) {
+            if (probes != null) {
+                probes.close();
+            }
+            admin.close();
+            kafka.close();
+            throw e;
+        }
     }
 
     private Optional<String> probeMetrics() {
@@ -164,10 +193,10 @@ final class Daemon implements AutoCloseable {
         }
     }
 
-    private AdminServer startAdmin() throws IOException {
+    private AdminServer startAdmin(AdminOptions options, AdminSecurity logins) throws IOException {
         try {
             var server = AdminServer.start(
-                    AdminSettings.of(configuration, directory.path(), memory, version, withConsensus),
+                    options,
                     new AdminPorts(
                             backend,
                             backend,
@@ -180,7 +209,7 @@ final class Daemon implements AutoCloseable {
                             DecompressedSize::exceeds,
                             kafka::mirrorAdmin),
                     reports,
-                    security.forAdmin(kafka.listeners().quotas()));
+                    logins);
             adminAddress = new HostPort(
                     configuration.admin().listen().host(), server.address().getPort());
             return server;
@@ -269,7 +298,7 @@ final class Daemon implements AutoCloseable {
                     ? consensus.open(directory.path(), progress::opened)
                     : new DirectBootstrap(configuration, rules, faults, memory, this::self, backup::deletable)
                             .open(directory.path(), progress::opened);
-            var opened = backup.guard(unguarded, rules);
+            var opened = backup.guard(registry == null ? unguarded : NodeRegistry.protect(unguarded), rules);
             backend.open(opened);
             security.requireCertificate(opened.metadata());
             security.follow(opened, kafka.listeners()::closeInvalidLogins);
@@ -290,6 +319,9 @@ final class Daemon implements AutoCloseable {
             probed.addAll(new StorageChecks(opened, directory.path()).all());
             probe.use(probed);
             admin.servePeers();
+            if (registry != null) {
+                registry.open(opened);
+            }
             backend.serving();
             probe.start();
             reports.start();
@@ -374,6 +406,11 @@ final class Daemon implements AutoCloseable {
         return adminAddress;
     }
 
+    /** The address of the schema registry, with the actual port; empty if it is off. */
+    Optional<HostPort> registryAddress() {
+        return Optional.ofNullable(registry).map(RegistryListener::address);
+    }
+
     /** The state of the cluster as reported to clients. */
     ClusterView cluster() {
         return backend.cluster();
@@ -413,6 +450,9 @@ final class Daemon implements AutoCloseable {
             start.awaitEnd();
             probe.close();
             reports.close();
+            if (registry != null) {
+                registry.close();
+            }
             handOver();
             kafka.close();
             // Closes the backup after the listeners, so that the last restore point has all acknowledged records.

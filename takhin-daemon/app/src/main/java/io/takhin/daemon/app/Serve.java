@@ -102,6 +102,7 @@ public final class Serve {
                 daemon.cluster().clusterId(),
                 daemon.kafkaAddress().toString(),
                 daemon.adminAddress().toString(),
+                daemon.registryAddress().map(Object::toString).orElse(null),
                 configuration.node().dataDir().toString());
         LOG.atInfo()
                 .addKeyValue("kafka", ready.kafka())

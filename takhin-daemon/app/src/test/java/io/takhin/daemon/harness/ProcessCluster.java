@@ -78,6 +78,7 @@ public final class ProcessCluster extends TestCluster implements AutoCloseable {
             String clusterId,
             String kafka,
             String admin,
+            @Nullable String schemaRegistry,
             String dataDir) {}
 
     /** The newest process of a node, with its files and their sizes when it started. */

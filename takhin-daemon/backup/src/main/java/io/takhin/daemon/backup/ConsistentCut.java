@@ -29,6 +29,8 @@ import java.util.stream.Stream;
  * So each partition that a share group has initialized has its state in the cut, no acknowledged record is beyond its
  * partition's end, and the dead letters of archived records are in the cut.
  *
+ * <p>If there is a topic {@code _schemas}, it is read after the records, so the cut has the schema of each record.
+ *
  * <p>Under a transactional load, {@code __transaction_state} changes all the time. From the second attempt on, the
  * transaction coordinators therefore delay their writes from the first step to the last, which takes a few round trips.
  * Correctness does not depend on this delay. If it expires early, or a new coordinator writes without knowing of it,
@@ -49,13 +51,15 @@ final class ConsistentCut {
         TRANSACTIONS,
         GROUP_OFFSETS,
         SHARE_STATE,
-        RECORDS;
+        RECORDS,
+        SCHEMAS;
 
         static Part of(TopicState topic) {
             return switch (topic.name()) {
                 case TopicNames.TRANSACTION_STATE -> TRANSACTIONS;
                 case TopicNames.CONSUMER_OFFSETS -> GROUP_OFFSETS;
                 case TopicNames.SHARE_GROUP_STATE -> SHARE_STATE;
+                case TopicNames.SCHEMAS -> SCHEMAS;
                 default -> RECORDS;
             };
         }
@@ -112,16 +116,20 @@ final class ConsistentCut {
             var image = cluster.metadata();
             var records = cluster.offsets(image, Part.RECORDS, 0);
             var after = cluster.metadata();
+            var schemas = partitions(after, Part.SCHEMAS).isEmpty()
+                    ? new Offsets(List.of(), List.of())
+                    : cluster.offsets(after, Part.SCHEMAS, 0);
             var again = cluster.offsets(after, Part.TRANSACTIONS, 0);
 
-            var steps = List.of(transactions, groups, shares, records);
-            var problems = Stream.of(transactions, groups, shares, records, again)
+            var steps = List.of(transactions, groups, shares, records, schemas);
+            var problems = Stream.of(transactions, groups, shares, records, schemas, again)
                     .flatMap(step -> step.problems.stream())
                     .distinct()
                     .toList();
             boolean stable = transactions.ends().equals(again.ends())
                     && partitions(before, Part.GROUP_OFFSETS).equals(partitions(image, Part.GROUP_OFFSETS))
-                    && partitions(before, Part.SHARE_STATE).equals(partitions(image, Part.SHARE_STATE));
+                    && partitions(before, Part.SHARE_STATE).equals(partitions(image, Part.SHARE_STATE))
+                    && partitions(image, Part.SCHEMAS).equals(partitions(after, Part.SCHEMAS));
             // A partition may be missing only because it was deleted or moved during the attempt. Missing partitions
             // therefore cause a retry if the placement has changed, and are reported otherwise.
             boolean repeat = problems.isEmpty() ? !stable : !placement(before).equals(placement(after));

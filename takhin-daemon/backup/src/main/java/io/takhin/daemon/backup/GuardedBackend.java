@@ -13,6 +13,7 @@ import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.ConfigChange;
+import io.takhin.daemon.port.ForwardingBackend;
 import io.takhin.daemon.port.log.AppendRequest;
 import java.time.Duration;
 import java.util.Optional;

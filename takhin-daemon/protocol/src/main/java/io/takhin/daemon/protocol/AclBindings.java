@@ -14,6 +14,11 @@ public final class AclBindings {
 
     private AclBindings() {}
 
+    /** Whether Kafka has the type of an entry's resource. */
+    public static boolean exists(Acl acl) {
+        return acl.resourceType() != Acl.ResourceType.SUBJECT;
+    }
+
     public static AclBinding of(Acl acl) {
         return new AclBinding(
                 new ResourcePattern(

@@ -86,14 +86,14 @@ final class AclDecisions {
 
     private static void load(StandardAuthorizer authorizer, Stream<Acl> acls) {
         var byId = new HashMap<Uuid, StandardAcl>();
-        acls.forEach(acl -> byId.put(id(acl), standard(acl)));
+        acls.filter(acl -> acl.resourceType() != ResourceType.DELEGATION_TOKEN)
+                .forEach(acl -> byId.put(id(acl), standard(acl)));
         authorizer.loadSnapshot(byId);
     }
 
     /** Whether the ACLs allow an operation on the resource with this name. */
     boolean allow(Caller caller, Operation operation, ResourceType type, String name) {
-        var pattern = new ResourcePattern(
-                org.apache.kafka.common.resource.ResourceType.valueOf(type.name()), name, PatternType.LITERAL);
+        var pattern = new ResourcePattern(kafkaType(type), name, PatternType.LITERAL);
         var actions = List.of(new Action(AclOperation.valueOf(operation.name()), pattern, 1, false, false));
         return decide(
                 caller,
@@ -106,9 +106,7 @@ final class AclDecisions {
         return decide(
                 caller,
                 (authorizer, context) -> authorizer.authorizeByResourceType(
-                                context,
-                                AclOperation.valueOf(operation.name()),
-                                org.apache.kafka.common.resource.ResourceType.valueOf(type.name()))
+                                context, AclOperation.valueOf(operation.name()), kafkaType(type))
                         == AuthorizationResult.ALLOWED);
     }
 
@@ -128,10 +126,17 @@ final class AclDecisions {
                 && principals.stream().allMatch(principal -> allows.test(rules.denials, principal));
     }
 
+    /**
+     * Kafka's authorizer knows no subjects, so they take the place of delegation tokens, which takhin does not have.
+     */
+    private static org.apache.kafka.common.resource.ResourceType kafkaType(ResourceType type) {
+        return org.apache.kafka.common.resource.ResourceType.valueOf(
+                (type == ResourceType.SUBJECT ? ResourceType.DELEGATION_TOKEN : type).name());
+    }
+
     private static StandardAcl standard(Acl acl) {
         return new StandardAcl(
-                org.apache.kafka.common.resource.ResourceType.valueOf(
-                        acl.resourceType().name()),
+                kafkaType(acl.resourceType()),
                 acl.name(),
                 PatternType.valueOf(acl.pattern().name()),
                 acl.principal(),

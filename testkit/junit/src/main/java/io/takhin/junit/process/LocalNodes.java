@@ -30,13 +30,13 @@ public final class LocalNodes implements AutoCloseable {
     private final List<Process> all = new CopyOnWriteArrayList<>();
 
     /** The ports of a node. */
-    public record Ports(int raft, int kafka, int admin) {}
+    public record Ports(int raft, int kafka, int admin, int registry) {}
 
     /** The ports of a node, which are chosen at the first call. */
     public Ports ports(int id) {
         return ports.computeIfAbsent(id, unused -> {
             try {
-                return new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next());
+                return new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -53,6 +53,10 @@ public final class LocalNodes implements AutoCloseable {
 
     public String admin(int id) {
         return LOOPBACK + ports(id).admin;
+    }
+
+    public String registry(int id) {
+        return LOOPBACK + ports(id).registry;
     }
 
     /** The value of {@code --initial-voters}. */

@@ -83,7 +83,7 @@ public record Callers(AdminSecurity security) {
                 .isPresent();
     }
 
-    private void requireTls(Peer peer) {
+    void requireTls(Peer peer) {
         if (!peer.secured()
                 && !peer.address().isLoopbackAddress()
                 && security.state().get().authorization() == Authorization.ENFORCE) {

@@ -181,8 +181,6 @@ final class HttpConnection {
         if (method <= 0 || target <= method + 1 || !line.startsWith("HTTP/1.", target + 1)) {
             throw new HttpFormatException(400, "not an HTTP/1.1 request");
         }
-        var path = line.substring(method + 1, target);
-        int query = path.indexOf('?');
         boolean keepAlive = line.endsWith("HTTP/1.1")
                 && !head.field("Connection").orElse("").equalsIgnoreCase("close");
         var body = head.body(in, false);
@@ -190,7 +188,7 @@ final class HttpConnection {
             out.write(ByteBuffer.wrap("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
         }
         return new HttpExchange(
-                this, line.substring(0, method), query < 0 ? path : path.substring(0, query), head, body, keepAlive);
+                this, line.substring(0, method), line.substring(method + 1, target), head, body, keepAlive);
     }
 
     private boolean refuse(int status, String problem) throws IOException {

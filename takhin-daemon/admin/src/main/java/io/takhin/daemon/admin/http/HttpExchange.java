@@ -19,6 +19,7 @@ public final class HttpExchange {
     private final HttpConnection connection;
     private final String method;
     private final String path;
+    private final String query;
     private final HttpHead head;
     private final InputStream body;
     private boolean keepAlive;
@@ -26,10 +27,17 @@ public final class HttpExchange {
     private @Nullable ChunkedOutput stream;
 
     HttpExchange(
-            HttpConnection connection, String method, String path, HttpHead head, InputStream body, boolean keepAlive) {
+            HttpConnection connection,
+            String method,
+            String target,
+            HttpHead head,
+            InputStream body,
+            boolean keepAlive) {
         this.connection = connection;
         this.method = method;
-        this.path = path;
+        int mark = target.indexOf('?');
+        this.path = mark < 0 ? target : target.substring(0, mark);
+        this.query = mark < 0 ? "" : target.substring(mark + 1);
         this.head = head;
         this.body = body;
         this.keepAlive = keepAlive;
@@ -48,6 +56,11 @@ public final class HttpExchange {
     /** The path, without a query. */
     public String path() {
         return path;
+    }
+
+    /** The query, without the question mark and not decoded; empty if there is none. */
+    public String query() {
+        return query;
     }
 
     /** The value of a request's header field. */

@@ -98,11 +98,12 @@ public final class TopicChanges {
     }
 
     /**
-     * The default replication factor of a topic. The coordinators serve all topics, so a low configured default does
-     * not apply to their internal topics.
+     * The default replication factor of a topic. The coordinators and the schema registry serve all topics, so a low
+     * configured default does not apply to their topics.
      */
     private int defaultFactor(String topic) {
-        return Math.max(options.replicationFactor(), TopicNames.isInternal(topic) ? PlacementMachine.REPLICAS : 1);
+        boolean shared = TopicNames.isInternal(topic) || topic.equals(TopicNames.SCHEMAS);
+        return Math.max(options.replicationFactor(), shared ? PlacementMachine.REPLICAS : 1);
     }
 
     public CompletableFuture<Outcome<TopicState>> create(NewTopic topic, ChangeOptions how) {

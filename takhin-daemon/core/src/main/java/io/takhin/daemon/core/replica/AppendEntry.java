@@ -117,6 +117,7 @@ public record AppendEntry(long nowMs, List<Item> items) {
             case CLIENT -> 0;
             case COORDINATOR -> 1;
             case MIRROR -> 2;
+            case CONDITIONAL -> 3;
         };
     }
 
@@ -125,6 +126,7 @@ public record AppendEntry(long nowMs, List<Item> items) {
             case 0 -> AppendOrigin.CLIENT;
             case 1 -> AppendOrigin.COORDINATOR;
             case 2 -> AppendOrigin.MIRROR;
+            case 3 -> AppendOrigin.CONDITIONAL;
             default -> throw new IllegalArgumentException("unknown origin " + code + " of an append");
         };
     }

@@ -10,5 +10,10 @@ public enum AppendOrigin {
      */
     COORDINATOR,
     /** A mirror: the append consists of {@link MirroredBatches}, which keep their offsets. */
-    MIRROR
+    MIRROR,
+    /**
+     * A writer of this cluster that has decided on what it has read: the append is refused with OFFSET_OUT_OF_RANGE
+     * unless the partition ends at the base offset of its first batch. So a repeated or delayed append is harmless.
+     */
+    CONDITIONAL
 }

@@ -181,6 +181,14 @@ public final class DataMachine {
                 return new Rejection(Reason.CORRUPT_BATCH, "a batch has an invalid checksum or format");
             }
         }
+        if (item.origin() == AppendOrigin.CONDITIONAL) {
+            long expected = batches.getLong(batches.position());
+            long end = image.partition(partition).endOffset();
+            if (expected != end) {
+                return new Rejection(
+                        Reason.OFFSET_OUT_OF_RANGE, "the partition ends at " + end + ", not at " + expected);
+            }
+        }
         return null;
     }
 

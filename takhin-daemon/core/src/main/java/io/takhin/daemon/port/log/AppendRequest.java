@@ -34,6 +34,11 @@ public record AppendRequest(
         return new AppendRequest(batches, AppendOrigin.COORDINATOR, true, true, anyTransactional(batches));
     }
 
+    /** Creates a request of the origin {@link AppendOrigin#CONDITIONAL}, which any node takes. */
+    public static AppendRequest atBaseOffset(ByteBuffer batches) {
+        return new AppendRequest(batches, AppendOrigin.CONDITIONAL, true, false);
+    }
+
     /**
      * Whether any batch is transactional. The search ends at an incomplete batch, for which the backend refuses the
      * whole request.

@@ -45,6 +45,7 @@ record AclHandlers(Metadata backend) {
             return Reply.now(request.getErrorResponse(0, new SecurityDisabledException(NOTHING_TO_DESCRIBE)));
         }
         var matching = security.acls().stream()
+                .filter(AclBindings::exists)
                 .map(AclBindings::of)
                 .filter(request.filter()::matches)
                 .toList();
@@ -94,7 +95,7 @@ record AclHandlers(Metadata backend) {
     private CompletableFuture<Reply> deleteMatching(DeleteAclsRequest request, List<Acl> acls) {
         var matching = request.filters().stream()
                 .map(filter -> acls.stream()
-                        .filter(acl -> filter.matches(AclBindings.of(acl)))
+                        .filter(acl -> AclBindings.exists(acl) && filter.matches(AclBindings.of(acl)))
                         .toList())
                 .toList();
         var all = matching.stream().flatMap(List::stream).distinct().toList();

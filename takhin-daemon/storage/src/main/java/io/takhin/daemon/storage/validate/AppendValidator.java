@@ -54,6 +54,7 @@ public final class AppendValidator {
         if (problem.isPresent()) {
             return new Outcome.Rejected<>(problem.get());
         }
+        long baseOffset = batches.getLong(batches.position());
         var checked = new ArrayList<ByteBuffer>(1);
         long appendTimeMs = -1;
         try {
@@ -74,6 +75,10 @@ public final class AppendValidator {
             return new Outcome.Rejected<>(AppendRefusals.of(e).orElseThrow(() -> e));
         }
         var whole = joined(checked);
+        if (origin == AppendOrigin.CONDITIONAL) {
+            // Kafka's validation has reset the base offset, which is the condition.
+            whole.putLong(whole.position(), baseOffset);
+        }
         // Recompression may have increased the size.
         return checks.problem(whole, config, origin)
                 .<Outcome<Validated>>map(Outcome.Rejected::new)
@@ -162,7 +167,7 @@ public final class AppendValidator {
     private static org.apache.kafka.storage.internals.log.AppendOrigin kafkaOrigin(AppendOrigin origin) {
         return switch (origin) {
             case CLIENT -> org.apache.kafka.storage.internals.log.AppendOrigin.CLIENT;
-            case COORDINATOR -> org.apache.kafka.storage.internals.log.AppendOrigin.COORDINATOR;
+            case COORDINATOR, CONDITIONAL -> org.apache.kafka.storage.internals.log.AppendOrigin.COORDINATOR;
             case MIRROR -> org.apache.kafka.storage.internals.log.AppendOrigin.REPLICATION;
         };
     }

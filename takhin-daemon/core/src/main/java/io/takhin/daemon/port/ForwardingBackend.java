@@ -1,4 +1,4 @@
-package io.takhin.daemon.backup;
+package io.takhin.daemon.port;
 
 import io.takhin.common.admin.metrics.RaftGroup;
 import io.takhin.common.model.PartitionId;
@@ -13,16 +13,6 @@ import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.core.replica.ProducerState;
 import io.takhin.daemon.core.security.SecurityChange;
 import io.takhin.daemon.core.security.SecurityState;
-import io.takhin.daemon.port.Backend;
-import io.takhin.daemon.port.ChangeOptions;
-import io.takhin.daemon.port.ClusterAdmin;
-import io.takhin.daemon.port.ClusterView;
-import io.takhin.daemon.port.ConfigChange;
-import io.takhin.daemon.port.NewPartitions;
-import io.takhin.daemon.port.NewTopic;
-import io.takhin.daemon.port.PeerLink;
-import io.takhin.daemon.port.ProducerIdBlock;
-import io.takhin.daemon.port.Subscription;
 import io.takhin.daemon.port.log.ActiveProducer;
 import io.takhin.daemon.port.log.OfflineReplica;
 import io.takhin.daemon.port.log.OffsetAt;
@@ -41,11 +31,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Forwards the methods of a backend that neither write nor delete records. */
-abstract class ForwardingBackend implements Backend {
+public abstract class ForwardingBackend implements Backend {
 
     private final Backend backend;
 
-    ForwardingBackend(Backend backend) {
+    /** Forwards to this backend. */
+    protected ForwardingBackend(Backend backend) {
         this.backend = backend;
     }
 
@@ -144,15 +135,16 @@ abstract class ForwardingBackend implements Backend {
         return backend.createTopic(topic, options);
     }
 
+    /** Calls the other overload, so that a subclass has to override only that one. */
+    @Override
+    public final CompletableFuture<Outcome<TopicState>> addPartitions(String topic, int total, ChangeOptions options) {
+        return addPartitions(topic, NewPartitions.upTo(total), options);
+    }
+
     @Override
     public CompletableFuture<Outcome<TopicState>> addPartitions(
             String topic, NewPartitions wanted, ChangeOptions options) {
         return backend.addPartitions(topic, wanted, options);
-    }
-
-    @Override
-    public CompletableFuture<Outcome<TopicState>> addPartitions(String topic, int total, ChangeOptions options) {
-        return backend.addPartitions(topic, total, options);
     }
 
     @Override

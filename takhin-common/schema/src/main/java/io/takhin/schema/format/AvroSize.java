@@ -1,4 +1,4 @@
-package io.takhin.schema;
+package io.takhin.schema.format;
 
 import java.util.HashMap;
 import java.util.Map;
