@@ -33,6 +33,7 @@ class ProgramWaitsTest {
             "RemoteCluster",
             "RestoreAppends",
             "ResumableStream",
+            "SchemaTopic",
             "TopicWriter",
             "WaitCommand",
             // The delay of a quota, in RecordReadHandler and before an append.

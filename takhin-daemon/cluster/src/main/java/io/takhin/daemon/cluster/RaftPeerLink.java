@@ -22,6 +22,7 @@ final class RaftPeerLink implements PeerLink {
     private static final short ADMIN = -1;
     private static final short BACKUP = -2;
     private static final short MIRROR = -3;
+    private static final short REGISTRY = -4;
 
     private final RaftGroupMember<?> group;
     private final Peers peers;
@@ -50,7 +51,7 @@ final class RaftPeerLink implements PeerLink {
         var request = adapter == Adapter.KAFKA
                 ? content
                 : ByteBuffer.allocate(Short.BYTES + content.remaining())
-                        .putShort(adapter == Adapter.ADMIN ? ADMIN : adapter == Adapter.BACKUP ? BACKUP : MIRROR)
+                        .putShort(code(adapter))
                         .put(content)
                         .flip();
         return group.member(id)
@@ -63,6 +64,16 @@ final class RaftPeerLink implements PeerLink {
                 .orElseGet(() -> CompletableFuture.failedFuture(new IOException("there is no node " + id)));
     }
 
+    private static short code(Adapter adapter) {
+        return switch (adapter) {
+            case ADMIN -> ADMIN;
+            case BACKUP -> BACKUP;
+            case MIRROR -> MIRROR;
+            case REGISTRY -> REGISTRY;
+            case KAFKA -> throw new IllegalArgumentException("requests of Kafka's protocol have no prefix");
+        };
+    }
+
     /** Answers a request of a peer. */
     CompletableFuture<byte[]> answer(ByteBuffer request) {
         var content = request.slice();
@@ -71,6 +82,7 @@ final class RaftPeerLink implements PeerLink {
             case ADMIN -> Adapter.ADMIN;
             case BACKUP -> Adapter.BACKUP;
             case MIRROR -> Adapter.MIRROR;
+            case REGISTRY -> Adapter.REGISTRY;
             default -> Adapter.KAFKA;
         };
         var answerer = answerers.get(adapter);

@@ -22,7 +22,9 @@ public interface PeerLink {
         /** Requests for backups. */
         BACKUP,
         /** Requests for mirrors. */
-        MIRROR
+        MIRROR,
+        /** Requests of the schema registry. */
+        REGISTRY
     }
 
     /** Serves a node that is not a member yet. */

@@ -39,6 +39,7 @@ public final class NodeRegistry implements SchemaApi, AutoCloseable {
     private final Backend backend;
     private final AccessControl access;
     private final AuditTrail audit;
+    private final LeaderForwarding forwarding;
     private final AtomicBoolean following = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Subscription metadata = () -> {};
@@ -50,11 +51,13 @@ public final class NodeRegistry implements SchemaApi, AutoCloseable {
         this.backend = backend;
         this.access = access;
         this.audit = audit;
+        this.forwarding = new LeaderForwarding(backend, this::handleHere);
     }
 
     /** Starts the registry on an open backend. */
     public static NodeRegistry start(Backend backend, AccessControl access, AuditTrail audit) {
         var registry = new NodeRegistry(backend, access, audit);
+        registry.forwarding.serve();
         registry.metadata = backend.onMetadata(registry::followIfUsed);
         registry.followIfUsed(backend.metadata());
         return registry;
@@ -67,6 +70,10 @@ public final class NodeRegistry implements SchemaApi, AutoCloseable {
 
     @Override
     public Response handle(Request request) {
+        return forwarding.handle(request);
+    }
+
+    private Response handleHere(Request request) {
         var known = parts;
         return (known == null ? parts() : known).api.handle(request);
     }

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The registry's state on one node. No node is its leader: each one reads the log to its end, decides, and appends on
+ * The registry's state on one node. Any node can change it: the node reads the log to its end, decides, and appends on
  * the condition that the log still ends there. If another node was first, it decides again.
  */
 final class ReplicatedStore implements RegistryStore {
@@ -163,7 +163,9 @@ final class ReplicatedStore implements RegistryStore {
                     advance(known, decision.changes());
                     return decision;
                 }
-                open.add(new Attempt<>(known.end, records, decision));
+                if (result != SchemaLog.Result.NOT_SENT) {
+                    open.add(new Attempt<>(known.end, records, decision));
+                }
             }
         } catch (RegistryException e) {
             throw open.isEmpty()

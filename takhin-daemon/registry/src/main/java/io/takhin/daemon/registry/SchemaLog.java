@@ -23,9 +23,11 @@ interface SchemaLog {
     /** The result of an append. */
     enum Result {
         APPENDED,
-        /** Another append was first, or a repetition of this one has found the records of its first attempt. */
+        /** Refused, because of another append or a new leader. An earlier attempt to send it may have succeeded. */
         OUTDATED,
-        UNKNOWN
+        UNKNOWN,
+        /** The records were not sent, because the log has just been created or has another history. */
+        NOT_SENT
     }
 
     /** The end after every append that was acknowledged before the call. */

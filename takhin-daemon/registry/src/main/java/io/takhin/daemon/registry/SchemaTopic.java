@@ -1,5 +1,6 @@
 package io.takhin.daemon.registry;
 
+import io.takhin.common.Pause;
 import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -48,6 +50,8 @@ record SchemaTopic(Backend backend) implements SchemaLog {
             Map.of("cleanup.policy", "compact", "delete.retention.ms", "3153600000000", "max.message.bytes", "8388608");
 
     private static final int PAGE_BYTES = 1 << 20;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    private static final int ATTEMPTS_MAX = 30;
 
     private static History history(MetadataImage image) {
         var topic = image.topic(TopicNames.SCHEMAS);
@@ -61,6 +65,34 @@ record SchemaTopic(Backend backend) implements SchemaLog {
 
     @Override
     public End end(long deadline) {
+        return retried(() -> endOnce(deadline), deadline);
+    }
+
+    /** Repeats a read while the partition is being opened or elects its leader, because not all clients retry. */
+    private static <T> T retried(Supplier<T> read, long deadline) {
+        long last = deadline - RETRY_DELAY.toNanos();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return read.get();
+            } catch (RegistryException e) {
+                if (e.code() != Code.UNAVAILABLE || attempt == ATTEMPTS_MAX || last - System.nanoTime() < 0) {
+                    throw e;
+                }
+            }
+            pause();
+        }
+    }
+
+    private static void pause() {
+        try {
+            Pause.of(RETRY_DELAY);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unavailable("the node is stopping");
+        }
+    }
+
+    private End endOnce(long deadline) {
         var image = value(backend.refresh(left(deadline)), deadline);
         var topic = image.topic(TopicNames.SCHEMAS).orElse(null);
         if (topic == null) {
@@ -98,6 +130,10 @@ record SchemaTopic(Backend backend) implements SchemaLog {
 
     @Override
     public Page read(long offset, long deadline) {
+        return retried(() -> readOnce(offset, deadline), deadline);
+    }
+
+    private Page readOnce(long offset, long deadline) {
         var partition = topic().orElseThrow(() -> unavailable("it was deleted")).partition(0);
         var request = new ReadRequest(offset, PAGE_BYTES, true, Isolation.READ_UNCOMMITTED);
         var outcome = await(backend.read(partition, request), deadline);
@@ -149,7 +185,7 @@ record SchemaTopic(Backend backend) implements SchemaLog {
             }
         }
         if (topic == null || !history(image).equals(end.history())) {
-            return Result.OUTDATED;
+            return Result.NOT_SENT;
         }
         if (topic.mirror() != null) {
             throw Code.NOT_PERMITTED.because("The registry is read-only: "
@@ -169,7 +205,11 @@ record SchemaTopic(Backend backend) implements SchemaLog {
             case Outcome.Unknown<Appended> _ -> Result.UNKNOWN;
             case Outcome.Rejected<Appended>(var rejection) -> {
                 if (rejection.reason() != Rejection.Reason.OFFSET_OUT_OF_RANGE) {
-                    throw failure(rejection);
+                    var failure = failure(rejection);
+                    if (failure.code() != Code.UNAVAILABLE) {
+                        throw failure;
+                    }
+                    pause();
                 }
                 yield Result.OUTDATED;
             }
