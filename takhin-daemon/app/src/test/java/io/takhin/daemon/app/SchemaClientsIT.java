@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.daemon.harness.ProcessCluster;
+import io.takhin.daemon.harness.RegistryHttp;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,6 +17,7 @@ import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
 import io.takhin.daemon.harness.Polling;
 import io.takhin.daemon.harness.ProcessCluster;
+import io.takhin.daemon.harness.RegistryHttp;
 import io.takhin.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

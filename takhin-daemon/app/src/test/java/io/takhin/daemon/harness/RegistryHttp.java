@@ -1,4 +1,4 @@
-package io.takhin.daemon.app;
+package io.takhin.daemon.harness;
 
 import java.io.IOException;
 import java.net.URI;
@@ -8,12 +8,12 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 
 /** Sends requests such as {@code GET /subjects} to a schema registry. Texts have single quotes for double ones. */
-final class RegistryHttp implements AutoCloseable {
+public final class RegistryHttp implements AutoCloseable {
 
     /** A response; the status is 0 if there was none. */
-    record Reply(int status, String body) {
+    public record Reply(int status, String body) {
 
-        int id() {
+        public int id() {
             return Integer.parseInt(body.replaceAll(".*'id':(\\d+).*", "$1"));
         }
     }
@@ -22,16 +22,16 @@ final class RegistryHttp implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /** The Avro schema with a number; all of them are compatible. */
-    static String schema(int number) {
+    public static String schema(int number) {
         return "{'type':'int','n':" + number + "}";
     }
 
-    Reply register(String address, String subject, int number, String... headers) {
+    public Reply register(String address, String subject, int number, String... headers) {
         var body = "{'schema':'" + schema(number).replace("'", "\\'") + "'}";
         return send(address, "POST /subjects/" + subject + "/versions", body, headers);
     }
 
-    Reply send(String address, String line, String body, String... headers) {
+    public Reply send(String address, String line, String body, String... headers) {
         var parts = line.split(" ", 2);
         var request = HttpRequest.newBuilder(URI.create("http://" + address + parts[1]))
                 .timeout(Duration.ofSeconds(60))
