@@ -91,7 +91,7 @@ class ProtobufCorpusTest {
         assumeTrue(Files.isDirectory(root), "the npm package google-proto-files is not installed");
 
         // When
-        registerAll(root, "google");
+        registerAll(root, "");
 
         // Then
         assertEquals(Map.of(), failures);
