@@ -78,7 +78,7 @@ class DiskFaultsIT {
             // Given: node 1 needs node 2 for a majority, whose disk hangs
             startAll(nodes, disks);
             nodes.cluster().kill(3);
-            elapse(Duration.ofSeconds(3));
+            nodes.awaitProgressOfAllPartitions(AWAIT_TIMEOUT);
             disks.freeze(nodes.cluster().data(2));
             elapse(HANG);
 

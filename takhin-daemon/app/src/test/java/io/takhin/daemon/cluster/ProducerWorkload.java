@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.stream.Collectors;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
@@ -116,7 +117,8 @@ final class ProducerWorkload implements AutoCloseable {
                 cluster.data(id).resolve("logs"),
                 2,
                 (path, _) -> path.getFileName().toString().equals(NodeProcess.TOPIC + "-" + partition))) {
-            return files.findFirst().orElseThrow();
+            return files.findFirst()
+                    .orElseThrow(() -> new AssertionError("node " + id + " has no log of partition " + partition));
         }
     }
 
@@ -197,6 +199,25 @@ final class ProducerWorkload implements AutoCloseable {
                 }
                 return acknowledgedBy(id) > before.get(id);
             });
+        }
+    }
+
+    /** Waits until each partition has had a further record acknowledged. */
+    void awaitProgressOfAllPartitions(Duration timeout) {
+        var before = acknowledgedByPartition();
+        RaftFixture.await("a further record in each partition", timeout, () -> {
+            var now = acknowledgedByPartition();
+            return now.size() == NodeProcess.PARTITIONS
+                    && now.entrySet().stream().allMatch(each -> each.getValue() > before.getOrDefault(each.getKey(), 0L));
+        });
+    }
+
+    private Map<String, Long> acknowledgedByPartition() {
+        try {
+            return acknowledged().stream()
+                    .collect(Collectors.groupingBy(line -> line.split(" ", 2)[0], Collectors.counting()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
