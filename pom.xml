@@ -84,6 +84,8 @@
     <!-- The one that kafka-server-common was built with. -->
     <version.pcollections>4.0.2</version.pcollections>
     <version.picocli>4.7.7</version.picocli>
+    <version.gson>2.15.0</version.gson>
+    <version.diff-utils>4.18</version.diff-utils>
     <version.protobuf>4.36.2</version.protobuf>
     <!-- Has the files below google/type, which Protobuf schemas import without a reference. -->
     <version.protobuf-common>2.85.0</version.protobuf-common>
@@ -618,6 +620,34 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${version.protobuf}</version>
+      </dependency>
+      <!-- Protobuf's JSON mapping, which needs Gson, but no annotations. -->
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java-util</artifactId>
+        <version>${version.protobuf}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${version.gson}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${version.diff-utils}</version>
       </dependency>
       <dependency>
         <groupId>com.google.api.grpc</groupId>

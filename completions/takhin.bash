@@ -8,9 +8,10 @@
 # What may follow a path of words: groups and commands.
 _takhin_words() {
   case $1 in
-    '') REPLY='produce consume format topic apply export group cluster health wait top ui check debug node add-voter add-learner remove-server set-voters leader user acl quota security login logout token serve init snapshot backup mirror recover context config repl batch help completion schema version' ;;
+    '') REPLY='produce consume format topic apply export schema group cluster health wait top ui check debug node add-voter add-learner remove-server set-voters leader user acl quota security login logout token serve init snapshot backup mirror recover context config repl batch help completion output-schema version' ;;
     'format') REPLY='check' ;;
     'topic') REPLY='create list describe alter add-partitions trim delete set-defaults' ;;
+    'schema') REPLY='register list show check diff delete import' ;;
     'group') REPLY='list describe lag seek delete' ;;
     'cluster') REPLY='info verify upgrade balance' ;;
     'check') REPLY='perf' ;;
@@ -34,7 +35,7 @@ _takhin_words() {
 # The options of a command.
 _takhin_options() {
   case $1 in
-    'produce') REPLY='--format --file --key --header --partition --keep-partition --compression --acks --on-error --timeout --bootstrap --context --output --color --quiet --verbose --yes --confirm-context --help' ;;
+    'produce') REPLY='--format --file --key --header --partition --keep-partition --compression --acks --on-error --timeout --encode --value-schema --key-schema --value-message --key-message --schema-registry --bootstrap --context --output --color --quiet --verbose --yes --confirm-context --help' ;;
     'consume') REPLY='--from --to --tail --key --grep --regex --json-field --in --count --timeout --partition --format --isolation --wait-topic --group --share --idle --commit --prefetch --decode --schema-registry --bootstrap --context --output --color --quiet --verbose --yes --confirm-context --help' ;;
     'format check') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'topic create') REPLY='--partitions --replication-factor --config --if-not-exists --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
@@ -47,6 +48,13 @@ _takhin_options() {
     'topic set-defaults') REPLY='--config --remove --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'apply') REPLY='--file --prune --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'export') REPLY='--only --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'schema register') REPLY='--type --reference --compatibility --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'schema list') REPLY='--deleted --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'schema show') REPLY='--id --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'schema check') REPLY='--type --reference --allow-new --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'schema diff') REPLY='--file --type --reference --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'schema delete') REPLY='--permanent --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'schema import') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'group list') REPLY='--topic --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'group describe') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'group lag') REPLY='--topic --max --watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
@@ -129,7 +137,7 @@ _takhin_options() {
     'batch') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'help') REPLY='--all --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'completion') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
-    'schema') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'output-schema') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'version') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     *) REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
   esac
@@ -140,16 +148,25 @@ _takhin_value() {
   case "$1 $2" in
     'topic create -p' | 'topic create --partitions') REPLY='' ;;
     'topic create -r' | 'topic create --replication-factor') REPLY='' ;;
-    'topic create -c' | 'topic create --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
-    'topic alter -c' | 'topic alter --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
-    'topic alter --set') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
-    'topic alter --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
+    'topic create -c' | 'topic create --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    'topic alter -c' | 'topic alter --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    'topic alter --set') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    'topic alter --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms schema.validation.action schema.validation.key schema.validation.value segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
     'topic alter -r' | 'topic alter --replication-factor') REPLY='' ;;
     'topic add-partitions --total') REPLY='' ;;
     'topic trim --to') REPLY='start end earliest latest -10 -5m -1h' ;;
     'topic trim -p' | 'topic trim --partition') REPLY='' ;;
-    'topic set-defaults -c' | 'topic set-defaults --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
-    'topic set-defaults --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
+    'topic set-defaults -c' | 'topic set-defaults --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    'topic set-defaults --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms schema.validation.action schema.validation.key schema.validation.value segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
+    'schema register --type') REPLY='avro protobuf json' ;;
+    'schema register -r' | 'schema register --reference') REPLY='' ;;
+    'schema register --compatibility') REPLY='none backward backward-transitive forward forward-transitive full full-transitive' ;;
+    'schema show --id') REPLY='' ;;
+    'schema check --type') REPLY='avro protobuf json' ;;
+    'schema check -r' | 'schema check --reference') REPLY='' ;;
+    'schema diff -f' | 'schema diff --file') REPLY='file' ;;
+    'schema diff --type') REPLY='avro protobuf json' ;;
+    'schema diff -r' | 'schema diff --reference') REPLY='' ;;
     'group list -t' | 'group list --topic') REPLY='topic' ;;
     'group lag -t' | 'group lag --topic') REPLY='topic' ;;
     'group lag --max') REPLY='' ;;
@@ -249,6 +266,11 @@ _takhin_value() {
     'produce --acks') REPLY='all leader' ;;
     'produce --on-error') REPLY='stop skip' ;;
     'produce --timeout') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
+    'produce --value-schema') REPLY='subject' ;;
+    'produce --key-schema') REPLY='subject' ;;
+    'produce --value-message') REPLY='' ;;
+    'produce --key-message') REPLY='' ;;
+    'produce --schema-registry') REPLY='' ;;
     'consume --from') REPLY='start end earliest latest -10 -5m -1h' ;;
     'consume --to') REPLY='end latest -5m -1h' ;;
     'consume --tail') REPLY='' ;;
@@ -269,7 +291,7 @@ _takhin_value() {
     'consume --prefetch') REPLY='' ;;
     'consume --schema-registry') REPLY='' ;;
     'apply -f' | 'apply --file') REPLY='file' ;;
-    'export --only') REPLY='defaults topics users acls quotas,' ;;
+    'export --only') REPLY='defaults topics subjects users acls quotas,' ;;
     'health --min-tolerance') REPLY='' ;;
     'top --interval') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'top --sort') REPLY='in out records errors size lag name' ;;
@@ -306,6 +328,7 @@ _takhin_listing() {
   case $1 in
     topic) REPLY='topic list' ;;
     group) REPLY='group list' ;;
+    subject) REPLY='schema list' ;;
     user) REPLY='user list' ;;
     node) REPLY='cluster info' ;;
     mirror) REPLY='mirror list' ;;
@@ -324,6 +347,13 @@ _takhin_argument() {
     'topic add-partitions 0') REPLY='topic' ;;
     'topic trim 0') REPLY='topic' ;;
     'topic delete '*) REPLY='topic+' ;;
+    'schema register 0') REPLY='subject' ;;
+    'schema register 1') REPLY='file' ;;
+    'schema show 0') REPLY='subject' ;;
+    'schema check 0') REPLY='subject' ;;
+    'schema check 1') REPLY='file' ;;
+    'schema diff 0') REPLY='subject' ;;
+    'schema delete 0') REPLY='subject' ;;
     'group describe 0') REPLY='group' ;;
     'group lag 0') REPLY='group' ;;
     'group seek 0') REPLY='group' ;;
@@ -380,7 +410,7 @@ _takhin_argument() {
     'batch 0') REPLY='file' ;;
     'help '*) REPLY='command' ;;
     'completion 0') REPLY='bash zsh fish' ;;
-    'schema '*) REPLY='command' ;;
+    'output-schema '*) REPLY='command' ;;
     *) REPLY= ;;
   esac
 }

@@ -14,6 +14,7 @@ function __takhin_words
                 'topic' 'create, inspect and change topics' \
                 'apply' 'change the cluster to the state in a file' \
                 'export' 'print the state of the cluster for apply' \
+                'schema' 'register, check and compare schemas' \
                 'group' 'inspect and change consumer groups' \
                 'cluster' 'show, verify and upgrade the cluster' \
                 'health' 'check the health of the cluster' \
@@ -47,7 +48,7 @@ function __takhin_words
                 'batch' 'run the commands in a file in one process' \
                 'help' 'show the help of a command' \
                 'completion' 'print the completion script of a shell' \
-                'schema' 'print the JSON Schema of a command\'s output' \
+                'output-schema' 'print the JSON Schema of a command\'s output' \
                 'version' 'print the version of this program'
         case 'format'
             printf '%s\t%s\n' \
@@ -62,6 +63,15 @@ function __takhin_words
                 'trim' 'delete the oldest records of a topic' \
                 'delete' 'delete topics and their records' \
                 'set-defaults' 'change the defaults of topic configs'
+        case 'schema'
+            printf '%s\t%s\n' \
+                'register' 'add a schema to a subject' \
+                'list' 'list the subjects of the schema registry' \
+                'show' 'print a schema' \
+                'check' 'check whether a subject would accept a schema' \
+                'diff' 'show the difference between two schemas of a subject' \
+                'delete' 'delete a subject or one of its versions' \
+                'import' 'copy all schemas of another registry, with their ids'
         case 'group'
             printf '%s\t%s\n' \
                 'list' 'list consumer groups by name' \
@@ -176,6 +186,12 @@ function __takhin_options
                 '--acks' 'all or leader (default: all). A cluster waits in both cases until a majority has synced the record; with leader, a standalone node with storage.flush: always does not wait for its disk' \
                 '--on-error' 'at malformed input stop, or skip the record (default: stop)' \
                 '--timeout' 'deadline of the whole command (default: none, but 30s for each acknowledgement)' \
+                '--encode' 'values are JSON: encode them with the latest schema of subject TOPIC-value, and keys with that of TOPIC-key if it exists' \
+                '--value-schema' 'encode values with this subject; SUBJECT@N for another version than the latest' \
+                '--key-schema' 'the same for keys' \
+                '--value-message' 'the Protobuf message of values (default: the first in the schema)' \
+                '--key-message' 'the same for keys' \
+                '--schema-registry' 'use this schema registry instead of the cluster\'s (default: TAKHIN_SCHEMA_REGISTRY)' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -206,8 +222,8 @@ function __takhin_options
                 '--idle' 'with --group or --share: stop when no record has arrived for this time' \
                 '--commit' 'with --group or --share: auto, after records are written; or manual, one for each line on standard input (default: auto)' \
                 '--prefetch' 'with --share: how many records to take at a time (default: 1, or 500 for a file or terminal)' \
-                '--decode' 'decode Avro, Protobuf and JSON with the schemas of --schema-registry' \
-                '--schema-registry' 'the schema registry; implies --decode (default: TAKHIN_SCHEMA_REGISTRY)' \
+                '--decode' 'print keys and values that have a schema as JSON: Avro, Protobuf and JSON Schema' \
+                '--schema-registry' 'use this schema registry instead of the cluster\'s (default: TAKHIN_SCHEMA_REGISTRY)' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -351,7 +367,7 @@ function __takhin_options
         case 'apply'
             printf '%s\t%s\n' \
                 '--file' 'the desired state, in YAML or JSON; - for standard input' \
-                '--prune' 'delete topics, users, ACLs and quotas and reset configs that are not in the file' \
+                '--prune' 'delete topics, subjects, users, ACLs and quotas and reset configs that are not in the file' \
                 '--dry-run' 'print the plan and let the cluster check it without changing anything' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -365,7 +381,107 @@ function __takhin_options
                 '--help' 'print this help'
         case 'export'
             printf '%s\t%s\n' \
-                '--only' 'print only these parts: defaults, topics, users, acls, quotas' \
+                '--only' 'print only these parts: defaults, topics, subjects, users, acls, quotas' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-context' 'allow changes in this protected context' \
+                '--help' 'print this help'
+        case 'schema register'
+            printf '%s\t%s\n' \
+                '--type' 'avro, protobuf or json (default: by the file\'s name and content)' \
+                '--reference' 'a schema that the file uses under this name; SUBJECT@N for another version than the latest; repeatable' \
+                '--compatibility' 'first set the subject\'s level: backward, forward or full, each also with -transitive; or none' \
+                '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-context' 'allow changes in this protected context' \
+                '--help' 'print this help'
+        case 'schema list'
+            printf '%s\t%s\n' \
+                '--deleted' 'also list subjects whose versions are all soft-deleted' \
+                '--watch' 'repeat it every 2s until Ctrl-C' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-context' 'allow changes in this protected context' \
+                '--help' 'print this help'
+        case 'schema show'
+            printf '%s\t%s\n' \
+                '--id' 'show the schema with this id or GUID instead' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-context' 'allow changes in this protected context' \
+                '--help' 'print this help'
+        case 'schema check'
+            printf '%s\t%s\n' \
+                '--type' 'avro, protobuf or json (default: by the file\'s name and content)' \
+                '--reference' 'a schema that the file uses under this name; SUBJECT@N for another version than the latest; repeatable' \
+                '--allow-new' 'accept a subject that does not exist yet' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-context' 'allow changes in this protected context' \
+                '--help' 'print this help'
+        case 'schema diff'
+            printf '%s\t%s\n' \
+                '--file' 'compare this file, - for standard input, with the latest version or with OLD' \
+                '--type' 'avro, protobuf or json (default: by the file\'s name and content)' \
+                '--reference' 'a schema that the file uses under this name; SUBJECT@N for another version than the latest; repeatable' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-context' 'allow changes in this protected context' \
+                '--help' 'print this help'
+        case 'schema delete'
+            printf '%s\t%s\n' \
+                '--permanent' 'remove the schemas; records with their ids can\'t be decoded any more' \
+                '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
+                '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
+                '--context' 'use the cluster of this context (default: the current context)' \
+                '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
+                '--timeout' 'deadline of the whole command: 250ms, 30s, 5m (default: 30s)' \
+                '--color' 'when to use colours: auto, always or never (default: auto)' \
+                '--quiet' 'print no notes and no progress' \
+                '--verbose' 'print the stack trace of a failure' \
+                '--yes' 'answer yes to every question' \
+                '--confirm-context' 'allow changes in this protected context' \
+                '--help' 'print this help'
+        case 'schema import'
+            printf '%s\t%s\n' \
+                '--dry-run' 'let the cluster check the request without changing anything; same exit codes' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
                 '--output' 'output form: table, wide, json, jsonl, yaml or name (default: table)' \
@@ -1578,7 +1694,7 @@ function __takhin_options
                 '--yes' 'answer yes to every question' \
                 '--confirm-context' 'allow changes in this protected context' \
                 '--help' 'print this help'
-        case 'schema'
+        case 'output-schema'
             printf '%s\t%s\n' \
                 '--bootstrap' 'admin addresses, tried in order (default: the context\'s, else 127.0.0.1:7070)' \
                 '--context' 'use the cluster of this context (default: the current context)' \
@@ -1625,13 +1741,13 @@ function __takhin_value
         case 'topic create -r' 'topic create --replication-factor'
             echo ''
         case 'topic create -c' 'topic create --config'
-            echo 'cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false'
+            echo 'cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false'
         case 'topic alter -c' 'topic alter --config'
-            echo 'cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false'
+            echo 'cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false'
         case 'topic alter --set'
-            echo 'cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false'
+            echo 'cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false'
         case 'topic alter --remove'
-            echo 'cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable'
+            echo 'cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms schema.validation.action schema.validation.key schema.validation.value segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable'
         case 'topic alter -r' 'topic alter --replication-factor'
             echo ''
         case 'topic add-partitions --total'
@@ -1641,9 +1757,27 @@ function __takhin_value
         case 'topic trim -p' 'topic trim --partition'
             echo ''
         case 'topic set-defaults -c' 'topic set-defaults --config'
-            echo 'cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false'
+            echo 'cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false'
         case 'topic set-defaults --remove'
-            echo 'cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable'
+            echo 'cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms schema.validation.action schema.validation.key schema.validation.value segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable'
+        case 'schema register --type'
+            echo 'avro protobuf json'
+        case 'schema register -r' 'schema register --reference'
+            echo ''
+        case 'schema register --compatibility'
+            echo 'none backward backward-transitive forward forward-transitive full full-transitive'
+        case 'schema show --id'
+            echo ''
+        case 'schema check --type'
+            echo 'avro protobuf json'
+        case 'schema check -r' 'schema check --reference'
+            echo ''
+        case 'schema diff -f' 'schema diff --file'
+            echo 'file'
+        case 'schema diff --type'
+            echo 'avro protobuf json'
+        case 'schema diff -r' 'schema diff --reference'
+            echo ''
         case 'group list -t' 'group list --topic'
             echo 'topic'
         case 'group lag -t' 'group lag --topic'
@@ -1842,6 +1976,16 @@ function __takhin_value
             echo 'stop skip'
         case 'produce --timeout'
             echo '100ms 1s 10s 30s 1m 5m 1h 1d'
+        case 'produce --value-schema'
+            echo 'subject'
+        case 'produce --key-schema'
+            echo 'subject'
+        case 'produce --value-message'
+            echo ''
+        case 'produce --key-message'
+            echo ''
+        case 'produce --schema-registry'
+            echo ''
         case 'consume --from'
             echo 'start end earliest latest -10 -5m -1h'
         case 'consume --to'
@@ -1883,7 +2027,7 @@ function __takhin_value
         case 'apply -f' 'apply --file'
             echo 'file'
         case 'export --only'
-            echo 'defaults topics users acls quotas,'
+            echo 'defaults topics subjects users acls quotas,'
         case 'health --min-tolerance'
             echo ''
         case 'top --interval'
@@ -1950,6 +2094,8 @@ function __takhin_listing
             echo 'topic list'
         case group
             echo 'group list'
+        case subject
+            echo 'schema list'
         case user
             echo 'user list'
         case node
@@ -1980,6 +2126,20 @@ function __takhin_argument
             echo 'topic'
         case 'topic delete *'
             echo 'topic+'
+        case 'schema register 0'
+            echo 'subject'
+        case 'schema register 1'
+            echo 'file'
+        case 'schema show 0'
+            echo 'subject'
+        case 'schema check 0'
+            echo 'subject'
+        case 'schema check 1'
+            echo 'file'
+        case 'schema diff 0'
+            echo 'subject'
+        case 'schema delete 0'
+            echo 'subject'
         case 'group describe 0'
             echo 'group'
         case 'group lag 0'
@@ -2092,7 +2252,7 @@ function __takhin_argument
             echo 'command'
         case 'completion 0'
             echo 'bash zsh fish'
-        case 'schema *'
+        case 'output-schema *'
             echo 'command'
     end
 end

@@ -15,6 +15,7 @@ _takhin_words() {
         'topic:create, inspect and change topics'
         'apply:change the cluster to the state in a file'
         'export:print the state of the cluster for apply'
+        'schema:register, check and compare schemas'
         'group:inspect and change consumer groups'
         'cluster:show, verify and upgrade the cluster'
         'health:check the health of the cluster'
@@ -48,7 +49,7 @@ _takhin_words() {
         'batch:run the commands in a file in one process'
         'help:show the help of a command'
         'completion:print the completion script of a shell'
-        'schema:print the JSON Schema of a command'\''s output'
+        'output-schema:print the JSON Schema of a command'\''s output'
         'version:print the version of this program'
       )
       ;;
@@ -67,6 +68,17 @@ _takhin_words() {
         'trim:delete the oldest records of a topic'
         'delete:delete topics and their records'
         'set-defaults:change the defaults of topic configs'
+      )
+      ;;
+    ('schema')
+      reply=(
+        'register:add a schema to a subject'
+        'list:list the subjects of the schema registry'
+        'show:print a schema'
+        'check:check whether a subject would accept a schema'
+        'diff:show the difference between two schemas of a subject'
+        'delete:delete a subject or one of its versions'
+        'import:copy all schemas of another registry, with their ids'
       )
       ;;
     ('group')
@@ -216,6 +228,12 @@ _takhin_options() {
         '--acks:all or leader (default: all). A cluster waits in both cases until a majority has synced the record; with leader, a standalone node with storage.flush: always does not wait for its disk'
         '--on-error:at malformed input stop, or skip the record (default: stop)'
         '--timeout:deadline of the whole command (default: none, but 30s for each acknowledgement)'
+        '--encode:values are JSON: encode them with the latest schema of subject TOPIC-value, and keys with that of TOPIC-key if it exists'
+        '--value-schema:encode values with this subject; SUBJECT@N for another version than the latest'
+        '--key-schema:the same for keys'
+        '--value-message:the Protobuf message of values (default: the first in the schema)'
+        '--key-message:the same for keys'
+        '--schema-registry:use this schema registry instead of the cluster'\''s (default: TAKHIN_SCHEMA_REGISTRY)'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -248,8 +266,8 @@ _takhin_options() {
         '--idle:with --group or --share: stop when no record has arrived for this time'
         '--commit:with --group or --share: auto, after records are written; or manual, one for each line on standard input (default: auto)'
         '--prefetch:with --share: how many records to take at a time (default: 1, or 500 for a file or terminal)'
-        '--decode:decode Avro, Protobuf and JSON with the schemas of --schema-registry'
-        '--schema-registry:the schema registry; implies --decode (default: TAKHIN_SCHEMA_REGISTRY)'
+        '--decode:print keys and values that have a schema as JSON: Avro, Protobuf and JSON Schema'
+        '--schema-registry:use this schema registry instead of the cluster'\''s (default: TAKHIN_SCHEMA_REGISTRY)'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -413,7 +431,7 @@ _takhin_options() {
     ('apply')
       reply=(
         '--file:the desired state, in YAML or JSON; - for standard input'
-        '--prune:delete topics, users, ACLs and quotas and reset configs that are not in the file'
+        '--prune:delete topics, subjects, users, ACLs and quotas and reset configs that are not in the file'
         '--dry-run:print the plan and let the cluster check it without changing anything'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -429,7 +447,121 @@ _takhin_options() {
       ;;
     ('export')
       reply=(
-        '--only:print only these parts: defaults, topics, users, acls, quotas'
+        '--only:print only these parts: defaults, topics, subjects, users, acls, quotas'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-context:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
+    ('schema register')
+      reply=(
+        '--type:avro, protobuf or json (default: by the file'\''s name and content)'
+        '--reference:a schema that the file uses under this name; SUBJECT@N for another version than the latest; repeatable'
+        '--compatibility:first set the subject'\''s level: backward, forward or full, each also with -transitive; or none'
+        '--dry-run:let the cluster check the request without changing anything; same exit codes'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-context:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
+    ('schema list')
+      reply=(
+        '--deleted:also list subjects whose versions are all soft-deleted'
+        '--watch:repeat it every 2s until Ctrl-C'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-context:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
+    ('schema show')
+      reply=(
+        '--id:show the schema with this id or GUID instead'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-context:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
+    ('schema check')
+      reply=(
+        '--type:avro, protobuf or json (default: by the file'\''s name and content)'
+        '--reference:a schema that the file uses under this name; SUBJECT@N for another version than the latest; repeatable'
+        '--allow-new:accept a subject that does not exist yet'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-context:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
+    ('schema diff')
+      reply=(
+        '--file:compare this file, - for standard input, with the latest version or with OLD'
+        '--type:avro, protobuf or json (default: by the file'\''s name and content)'
+        '--reference:a schema that the file uses under this name; SUBJECT@N for another version than the latest; repeatable'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-context:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
+    ('schema delete')
+      reply=(
+        '--permanent:remove the schemas; records with their ids can'\''t be decoded any more'
+        '--dry-run:let the cluster check the request without changing anything; same exit codes'
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-context:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
+    ('schema import')
+      reply=(
+        '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -1808,7 +1940,7 @@ _takhin_options() {
         '--help:print this help'
       )
       ;;
-    ('schema')
+    ('output-schema')
       reply=(
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
@@ -1858,16 +1990,25 @@ _takhin_value() {
   case "$1 $2" in
     ('topic create -p'|'topic create --partitions') REPLY='' ;;
     ('topic create -r'|'topic create --replication-factor') REPLY='' ;;
-    ('topic create -c'|'topic create --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
-    ('topic alter -c'|'topic alter --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
-    ('topic alter --set') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
-    ('topic alter --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
+    ('topic create -c'|'topic create --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    ('topic alter -c'|'topic alter --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    ('topic alter --set') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    ('topic alter --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms schema.validation.action schema.validation.key schema.validation.value segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
     ('topic alter -r'|'topic alter --replication-factor') REPLY='' ;;
     ('topic add-partitions --total') REPLY='' ;;
     ('topic trim --to') REPLY='start end earliest latest -10 -5m -1h' ;;
     ('topic trim -p'|'topic trim --partition') REPLY='' ;;
-    ('topic set-defaults -c'|'topic set-defaults --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
-    ('topic set-defaults --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
+    ('topic set-defaults -c'|'topic set-defaults --config') REPLY='cleanup.policy= cleanup.policy=delete cleanup.policy=compact cleanup.policy=compact,delete compression.gzip.level= compression.lz4.level= compression.type= compression.type=producer compression.type=uncompressed compression.type=gzip compression.type=snappy compression.type=lz4 compression.type=zstd compression.zstd.level= delete.retention.ms= deletion.protection= deletion.protection=true deletion.protection=false file.delete.delay.ms= flush.messages= flush.ms= index.interval.bytes= max.compaction.lag.ms= max.message.bytes= message.timestamp.after.max.ms= message.timestamp.before.max.ms= message.timestamp.type= message.timestamp.type=CreateTime message.timestamp.type=LogAppendTime min.cleanable.dirty.ratio= min.compaction.lag.ms= min.insync.replicas= preallocate= preallocate=true preallocate=false retention.bytes= retention.ms= schema.validation.action= schema.validation.action=refuse schema.validation.action=count schema.validation.key= schema.validation.key=none schema.validation.key=id schema.validation.key=decode schema.validation.value= schema.validation.value=none schema.validation.value=id schema.validation.value=decode segment.bytes= segment.index.bytes= segment.jitter.ms= segment.ms= unclean.leader.election.enable= unclean.leader.election.enable=true unclean.leader.election.enable=false' ;;
+    ('topic set-defaults --remove') REPLY='cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level delete.retention.ms deletion.protection file.delete.delay.ms flush.messages flush.ms index.interval.bytes max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms message.timestamp.type min.cleanable.dirty.ratio min.compaction.lag.ms min.insync.replicas preallocate retention.bytes retention.ms schema.validation.action schema.validation.key schema.validation.value segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable' ;;
+    ('schema register --type') REPLY='avro protobuf json' ;;
+    ('schema register -r'|'schema register --reference') REPLY='' ;;
+    ('schema register --compatibility') REPLY='none backward backward-transitive forward forward-transitive full full-transitive' ;;
+    ('schema show --id') REPLY='' ;;
+    ('schema check --type') REPLY='avro protobuf json' ;;
+    ('schema check -r'|'schema check --reference') REPLY='' ;;
+    ('schema diff -f'|'schema diff --file') REPLY='file' ;;
+    ('schema diff --type') REPLY='avro protobuf json' ;;
+    ('schema diff -r'|'schema diff --reference') REPLY='' ;;
     ('group list -t'|'group list --topic') REPLY='topic' ;;
     ('group lag -t'|'group lag --topic') REPLY='topic' ;;
     ('group lag --max') REPLY='' ;;
@@ -1967,6 +2108,11 @@ _takhin_value() {
     ('produce --acks') REPLY='all leader' ;;
     ('produce --on-error') REPLY='stop skip' ;;
     ('produce --timeout') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
+    ('produce --value-schema') REPLY='subject' ;;
+    ('produce --key-schema') REPLY='subject' ;;
+    ('produce --value-message') REPLY='' ;;
+    ('produce --key-message') REPLY='' ;;
+    ('produce --schema-registry') REPLY='' ;;
     ('consume --from') REPLY='start end earliest latest -10 -5m -1h' ;;
     ('consume --to') REPLY='end latest -5m -1h' ;;
     ('consume --tail') REPLY='' ;;
@@ -1987,7 +2133,7 @@ _takhin_value() {
     ('consume --prefetch') REPLY='' ;;
     ('consume --schema-registry') REPLY='' ;;
     ('apply -f'|'apply --file') REPLY='file' ;;
-    ('export --only') REPLY='defaults topics users acls quotas,' ;;
+    ('export --only') REPLY='defaults topics subjects users acls quotas,' ;;
     ('health --min-tolerance') REPLY='' ;;
     ('top --interval') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('top --sort') REPLY='in out records errors size lag name' ;;
@@ -2024,6 +2170,7 @@ _takhin_listing() {
   case $1 in
     (topic) REPLY='topic list' ;;
     (group) REPLY='group list' ;;
+    (subject) REPLY='schema list' ;;
     (user) REPLY='user list' ;;
     (node) REPLY='cluster info' ;;
     (mirror) REPLY='mirror list' ;;
@@ -2042,6 +2189,13 @@ _takhin_argument() {
     ('topic add-partitions 0') REPLY='topic' ;;
     ('topic trim 0') REPLY='topic' ;;
     ('topic delete '*) REPLY='topic+' ;;
+    ('schema register 0') REPLY='subject' ;;
+    ('schema register 1') REPLY='file' ;;
+    ('schema show 0') REPLY='subject' ;;
+    ('schema check 0') REPLY='subject' ;;
+    ('schema check 1') REPLY='file' ;;
+    ('schema diff 0') REPLY='subject' ;;
+    ('schema delete 0') REPLY='subject' ;;
     ('group describe 0') REPLY='group' ;;
     ('group lag 0') REPLY='group' ;;
     ('group seek 0') REPLY='group' ;;
@@ -2098,7 +2252,7 @@ _takhin_argument() {
     ('batch 0') REPLY='file' ;;
     ('help '*) REPLY='command' ;;
     ('completion 0') REPLY='bash zsh fish' ;;
-    ('schema '*) REPLY='command' ;;
+    ('output-schema '*) REPLY='command' ;;
     (*) REPLY= ;;
   esac
 }

@@ -15,6 +15,10 @@ admin:
   listen: 127.0.0.1:7070
   socket: /run/takhin/admin.sock
 
+# Listen address of the schema registry, such as 127.0.0.1:8081. Set it on all nodes or on none.
+schemaRegistry:
+  listen: "off"
+
 # Listen address for other nodes. This node is a cluster of one; before you add others, use an address that they can
 # reach. With an empty data directory, the node founds a cluster only after the first installation of the package, or after takhin init.
 raft:

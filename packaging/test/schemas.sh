@@ -18,6 +18,7 @@ if [[ $(uname -m) == x86_64 ]]; then
   helm/helm template takhin "$chart" | diff "$root/packaging/kubernetes/takhin.yaml" - ||
     { echo 'packaging/kubernetes/takhin.yaml is stale; regenerate it: helm template takhin packaging/kubernetes/takhin' >&2; exit 1; }
   helm/helm template takhin "$chart" --set replicas=1,initialVoters=1 >/dev/null
+  [[ $(helm/helm template takhin "$chart" --set schemaRegistry=true | grep -c '8081') == 3 ]] || { echo 'the chart does not serve the schema registry' >&2; exit 1; }
   [[ $(helm/helm template takhin "$chart" -f - <<<'env: {LARGE: 10485760}') == *'"10485760"'* ]] || { echo 'the chart changes a number' >&2; exit 1; }
   for wrong in replicas=1 replicas=many replica=3 storage.size=100GB fullnameOverride=A_b resources.limit.memory=1Gi 'apply.state.users[0].passwordFile=a'; do
     ! helm/helm template takhin "$chart" --set "$wrong" &>/dev/null || { echo "the chart accepts $wrong" >&2; exit 1; }

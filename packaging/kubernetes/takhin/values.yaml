@@ -35,6 +35,9 @@ external:
   annotations: {}
   #  external-dns.alpha.kubernetes.io/hostname: "{host}"
 
+# Whether the nodes serve the schema registry, at port 8081 of the cluster's service. It has the TLS and the users of the admin port.
+schemaRegistry: false
+
 storage:
   size: 100Gi
   # Empty for the default storage class.
@@ -56,6 +59,7 @@ podAnnotations: {}
 apply:
   state: {}
   #  topics: [{name: orders, partitions: 12}]
+  #  subjects: [{name: orders-key, type: avro, schema: '"string"'}]
   #  users: [{name: shop, passwordFile: shop}]
   # The secret whose keys passwordFile names.
   passwordsSecret: ""

@@ -9,6 +9,9 @@ spec:
   selector: {app.kubernetes.io/name: takhin, app.kubernetes.io/instance: {{ $name }}}
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
+    {{- if .Values.schemaRegistry }}
+    - {name: registry, port: 8081, targetPort: registry}
+    {{- end }}
 ---
 # Names of the pods. Nodes must find each other before they are ready.
 apiVersion: v1

@@ -107,6 +107,10 @@ spec:
             - name: TAKHIN_PROBES_ADVERTISED
               value: "false"
             {{- end }}
+            {{- if .Values.schemaRegistry }}
+            - name: TAKHIN_SCHEMA_REGISTRY_LISTEN
+              value: 0.0.0.0:8081
+            {{- end }}
             - name: TAKHIN_RAFT_ENABLED
               value: "true"
             - name: TAKHIN_RAFT_LISTEN
@@ -140,6 +144,9 @@ spec:
             - {name: kafka, containerPort: 9092}
             {{- if .Values.external.addresses }}
             - {name: external, containerPort: 9094}
+            {{- end }}
+            {{- if .Values.schemaRegistry }}
+            - {name: registry, containerPort: 8081}
             {{- end }}
             - {name: raft, containerPort: 7000}
             - {name: probes, containerPort: 7080}

@@ -11,6 +11,9 @@ import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.group.ConsumerGroupSummary;
 import io.takhin.common.admin.member.MembershipReply;
 import io.takhin.common.admin.mirror.MirrorStatus;
+import io.takhin.common.admin.schema.SchemaDelete;
+import io.takhin.common.admin.schema.SchemaList;
+import io.takhin.common.admin.schema.SchemaRegister;
 import io.takhin.common.admin.security.TokenList;
 import io.takhin.common.admin.security.UserDelete;
 import io.takhin.common.admin.security.UserList;
@@ -40,6 +43,9 @@ final class NameRecorder {
             "group.list",
             "group.describe",
             "group.delete",
+            "schema.list",
+            "schema.register",
+            "schema.delete",
             "user.list",
             "user.put",
             "user.delete",
@@ -80,6 +86,28 @@ final class NameRecorder {
                                         .toList());
             case "group.describe" -> add(NameKind.GROUP, ((ConsumerGroupDescription) reply).name());
             case "group.delete" -> see((ConsumerGroupDelete.Reply) reply);
+            case "schema.list" ->
+                names.replace(
+                        NameKind.SUBJECT,
+                        ((SchemaList.Reply) reply)
+                                .subjects().stream()
+                                        .map(SchemaList.Subject::name)
+                                        .toList());
+            case "schema.register" ->
+                names.change(
+                        NameKind.SUBJECT,
+                        ((SchemaRegister.Reply) reply)
+                                .results().stream()
+                                        .filter(result -> result.id() != null)
+                                        .map(SchemaRegister.Result::subject)
+                                        .toList(),
+                        List.of());
+            case "schema.delete" -> {
+                var deletion = (SchemaDelete.Request) request;
+                if (!deletion.dryRun() && deletion.version() == 0) {
+                    names.change(NameKind.SUBJECT, List.of(), deletion.subjects());
+                }
+            }
             case "user.list" ->
                 names.replace(
                         NameKind.USER,

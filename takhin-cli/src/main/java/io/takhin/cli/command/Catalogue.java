@@ -17,6 +17,7 @@ public record Catalogue(List<Group> groups, List<Entry> entries, Function<String
     public enum Section {
         RECORDS("Records"),
         TOPICS("Topics"),
+        SCHEMAS("Schemas"),
         GROUPS("Consumer groups"),
         CLUSTER("Cluster"),
         SECURITY("Users and permissions"),

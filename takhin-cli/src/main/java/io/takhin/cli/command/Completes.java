@@ -19,6 +19,9 @@ public sealed interface Completes {
     /** A consumer group of the cluster. */
     Completes GROUP = new Live(NameKind.GROUP);
 
+    /** A subject of the schema registry. */
+    Completes SUBJECT = new Live(NameKind.SUBJECT);
+
     /** A user of the cluster. */
     Completes USER = new Live(NameKind.USER);
 

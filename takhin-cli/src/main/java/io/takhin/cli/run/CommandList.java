@@ -12,6 +12,7 @@ final class CommandList {
 
     static final List<Group> GROUPS = List.of(
             new Group("topic", "create, inspect and change topics"),
+            new Group("schema", "register, check and compare schemas"),
             new Group("group", "inspect and change consumer groups"),
             new Group("cluster", "show, verify and upgrade the cluster"),
             new Group("node", "list, drain, prune and reset nodes"),
@@ -36,6 +37,8 @@ final class CommandList {
             List.of("add-voter", "add-learner", "remove-server", "set-voters", "init"),
             "topic",
             List.of("produce", "consume", "apply", "export"),
+            "schema",
+            List.of("produce", "consume", "output-schema"),
             "cluster",
             List.of("health", "top", "wait", "recover"),
             "user",
@@ -55,6 +58,13 @@ final class CommandList {
             new Entry("topic set-defaults", Section.TOPICS),
             new Entry("apply", Section.TOPICS),
             new Entry("export", Section.TOPICS),
+            new Entry("schema register", Section.SCHEMAS),
+            new Entry("schema list", Section.SCHEMAS),
+            new Entry("schema show", Section.SCHEMAS),
+            new Entry("schema check", Section.SCHEMAS),
+            new Entry("schema diff", Section.SCHEMAS),
+            new Entry("schema delete", Section.SCHEMAS),
+            new Entry("schema import", Section.SCHEMAS),
             new Entry("group list", Section.GROUPS),
             new Entry("group describe", Section.GROUPS),
             new Entry("group lag", Section.GROUPS),
@@ -137,13 +147,14 @@ final class CommandList {
             new Entry("batch", Section.SHELL),
             new Entry("help", Section.ABOUT),
             new Entry("completion", Section.ABOUT),
-            new Entry("schema", Section.ABOUT),
+            new Entry("output-schema", Section.ABOUT),
             new Entry("version", Section.ABOUT));
 
     /** Commands with {@code --watch}: those that print a state which changes. */
     static final Set<String> WATCHABLE = Set.of(
             "topic list",
             "topic describe",
+            "schema list",
             "group list",
             "group describe",
             "group lag",

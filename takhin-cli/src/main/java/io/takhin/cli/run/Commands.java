@@ -1,7 +1,7 @@
 package io.takhin.cli.run;
 
 import io.takhin.cli.about.HelpCommand;
-import io.takhin.cli.about.SchemaCommand;
+import io.takhin.cli.about.OutputSchemaCommand;
 import io.takhin.cli.about.VersionCommand;
 import io.takhin.cli.backup.BackupCreateCommand;
 import io.takhin.cli.backup.BackupListCommand;
@@ -56,6 +56,13 @@ import io.takhin.cli.quota.QuotaSetCommand;
 import io.takhin.cli.record.consume.ConsumeCommand;
 import io.takhin.cli.record.format.FormatCheckCommand;
 import io.takhin.cli.record.produce.ProduceCommand;
+import io.takhin.cli.schema.SchemaCheckCommand;
+import io.takhin.cli.schema.SchemaDeleteCommand;
+import io.takhin.cli.schema.SchemaDiffCommand;
+import io.takhin.cli.schema.SchemaImportCommand;
+import io.takhin.cli.schema.SchemaListCommand;
+import io.takhin.cli.schema.SchemaRegisterCommand;
+import io.takhin.cli.schema.SchemaShowCommand;
 import io.takhin.cli.security.AclListCommand;
 import io.takhin.cli.security.AclPutCommand;
 import io.takhin.cli.security.CaCommand;
@@ -137,6 +144,13 @@ public final class Commands {
             case "topic set-defaults" -> new TopicSetDefaultsCommand(clients);
             case "apply" -> new ApplyCommand(clients);
             case "export" -> new ExportCommand(clients);
+            case "schema register" -> new SchemaRegisterCommand(clients);
+            case "schema list" -> new SchemaListCommand(clients);
+            case "schema show" -> new SchemaShowCommand(clients);
+            case "schema check" -> new SchemaCheckCommand(clients);
+            case "schema diff" -> new SchemaDiffCommand(clients);
+            case "schema delete" -> new SchemaDeleteCommand(clients);
+            case "schema import" -> new SchemaImportCommand(clients);
             case "group list" -> new ConsumerGroupListCommand(clients);
             case "group describe" -> new ConsumerGroupDescribeCommand(clients);
             case "group lag" -> new ConsumerGroupLagCommand(clients);
@@ -225,8 +239,8 @@ public final class Commands {
                         (words, style) -> HelpText.find(catalogue(clients, releaseSignals, terminals), words, style),
                         style -> new HelpText(catalogue(clients, releaseSignals, terminals), style).all());
             case "completion" -> new CompletionCommand(() -> catalogue(clients, releaseSignals, terminals));
-            case "schema" ->
-                new SchemaCommand(
+            case "output-schema" ->
+                new OutputSchemaCommand(
                         words -> catalogue(clients, releaseSignals, terminals).describe(words));
             case "version" -> VersionCommand.ofThisProgram();
             default -> throw new IllegalArgumentException("no command \"" + name + "\"");

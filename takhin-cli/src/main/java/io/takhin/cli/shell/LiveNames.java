@@ -13,6 +13,8 @@ import io.takhin.common.admin.cluster.ClusterInfo;
 import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.mirror.MirrorMethods;
 import io.takhin.common.admin.mirror.MirrorStatus;
+import io.takhin.common.admin.schema.SchemaList;
+import io.takhin.common.admin.schema.SchemaMethods;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.TokenList;
 import io.takhin.common.admin.security.UserList;
@@ -44,6 +46,7 @@ record LiveNames(Supplier<Globals> globals, Clients clients) implements Suggesti
         var all = switch (kind) {
             case TOPIC -> current(kind, AdminMethods.TOPIC_LIST, new TopicList.Request(false));
             case GROUP -> current(kind, AdminMethods.GROUP_LIST, new ConsumerGroupList.Request());
+            case SUBJECT -> current(kind, SchemaMethods.LIST, new SchemaList.Request(false));
             case USER -> current(kind, SecurityMethods.USER_LIST, new UserList.Request());
             case NODE -> current(kind, AdminMethods.CLUSTER_INFO, new ClusterInfo.Request());
             case MIRROR -> current(kind, MirrorMethods.STATUS, new MirrorStatus.Request(null));

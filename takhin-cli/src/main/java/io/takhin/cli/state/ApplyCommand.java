@@ -24,19 +24,20 @@ public record ApplyCommand(Clients clients) implements Command {
 
     private static final Option<String> FILE = Option.required(
             "-f, --file", "FILE", "the desired state, in YAML or JSON; - for standard input", Values::text);
-    private static final Option<Boolean> PRUNE =
-            Option.flag("--prune", "delete topics, users, ACLs and quotas and reset configs that are not in the file");
+    private static final Option<Boolean> PRUNE = Option.flag(
+            "--prune", "delete topics, subjects, users, ACLs and quotas and reset configs that are not in the file");
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "print the plan and let the cluster check it without changing anything");
 
     @Override
     public Description description() {
         return Description.of("apply", "change the cluster to the state in a file")
-                .details("Creates missing topics, users, ACLs and quotas, adds partitions, and sets configs, passwords"
-                        + " and permissions. Applying a file again changes nothing. \"takhin export\" writes such"
-                        + " a file, and the output of \"takhin topic list -o yaml\" is one as well:")
+                .details("Creates missing topics, schemas, users, ACLs and quotas, adds partitions, and sets configs,"
+                        + " passwords and permissions. Applying a file again changes nothing. \"takhin export\""
+                        + " writes such a file, and the output of \"takhin topic list -o yaml\" is one as well:")
                 .details("defaults: {retention.ms: 259200000}")
                 .details("topics: [{name: orders, partitions: 12, configs: {retention.ms: 86400000}}]")
+                .details("subjects: [{name: orders-value, schemaFile: order.avsc, compatibility: full}]")
                 .details("users: [{name: shop, passwordFile: shop.password}]")
                 .details("acls: [{principal: \"User:shop\", operation: write, name: orders}]")
                 .details("quotas: [{user: shop, limits: {producer_byte_rate: 1048576}}]")
@@ -45,7 +46,7 @@ public record ApplyCommand(Clients clients) implements Command {
                 .details("The cluster checks all changes before the first one is made. What can't be changed, such as"
                         + " fewer partitions, is a conflict: exit 4, nothing is changed. Whatever is not in the file is"
                         + " listed but kept, unless --prune is given, which asks for confirmation. A file without"
-                        + " defaults, topics, users, acls or quotas does not change any of them.")
+                        + " defaults, topics, subjects, users, acls or quotas does not change any of them.")
                 .options(FILE, PRUNE, DRY_RUN)
                 .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER, ExitCode.PARTIAL)
                 .example("takhin export > cluster.yaml", "save the current state")
@@ -80,6 +81,11 @@ public record ApplyCommand(Clients clients) implements Command {
         }
         var plan = new Plan(invocation.get(PRUNE));
         var timeout = invocation.globals().timeoutOrDefault();
+        // Schemas come first, so that a topic never demands one that is not registered yet.
+        if (wanted.subjects() != null || wanted.compatibility() != null) {
+            new SubjectPlanner(client, timeout, StateFile.directory(invocation.get(FILE)), plan)
+                    .plan(wanted.compatibility(), wanted.subjects());
+        }
         var topics = new TopicPlanner(client, timeout, plan, invocation::warn);
         if (wanted.topics() != null) {
             topics.plan(wanted.topics(), wanted.defaults() != null);

@@ -35,10 +35,12 @@ public record ApplyResult(
 
     /** The kind of resource. */
     public enum Kind {
-        /** The defaults of topic configs. */
+        /** The defaults of topic configs, or the global compatibility level. */
         DEFAULTS,
         /** A topic. */
         TOPIC,
+        /** A subject of the schema registry. */
+        SUBJECT,
         /** A user. */
         USER,
         /** An entry of the access control list. */
@@ -52,7 +54,8 @@ public record ApplyResult(
             @Doc("Its kind.") Action action,
             @Doc("The kind of resource.") Kind kind,
 
-            @Doc("The name of the topic or user, the ACL as text, whom the quota is for, or topics for defaults.")
+            @Doc("The name of the topic, subject or user, the ACL as text, whom the quota is for, or topics or"
+                    + " subjects for defaults.")
             String name,
 
             @Doc("Description of the change; may be empty.") String detail)
@@ -63,7 +66,7 @@ public record ApplyResult(
             var noun = switch (kind) {
                 case DEFAULTS -> "the defaults of";
                 case ACL -> "ACL";
-                case TOPIC, USER, QUOTA -> Values.name(kind);
+                case TOPIC, SUBJECT, USER, QUOTA -> Values.name(kind);
             };
             return noun + " " + name + (detail.isEmpty() ? "" : " (" + detail + ")");
         }

@@ -4,6 +4,7 @@ import io.takhin.common.admin.security.Quota;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
+import io.takhin.common.schema.SchemaReference;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Acl.Operation;
 import io.takhin.common.security.Acl.Pattern;
@@ -27,6 +28,13 @@ public record ClusterState(
 
         @Doc("The topics; if omitted, apply does not touch them.") @Nullable
         List<Topic> topics,
+
+        @Doc("The compatibility level of subjects without one of their own; if omitted, apply does not touch it.")
+        @Nullable
+        String compatibility,
+
+        @Doc("The subjects of the schema registry; if omitted, apply does not touch them.") @Nullable
+        List<Subject> subjects,
 
         @Doc("The users; if omitted, apply does not touch them.") @Nullable
         List<User> users,
@@ -66,6 +74,29 @@ public record ClusterState(
             Integer lowestReplicationFactor) {}
 
     /** A user. The password itself is never part of the state. */
+    @Doc("A schema of a subject. A subject is listed again for each further version, the oldest first.")
+    public record Subject(
+            @Doc("Its name.") String name,
+
+            @Doc("The number by which references in this file name the version, whichever it gets; can be omitted.")
+            @Nullable
+            Integer version,
+
+            @Doc("Its compatibility level; if omitted, apply does not touch it.") @Nullable
+            String compatibility,
+
+            @Doc("The language: avro, protobuf or json; if omitted, it follows from the schema.") @Nullable
+            String type,
+
+            @Doc("The schemas that it uses; can be omitted.") @Nullable
+            List<SchemaReference> references,
+
+            @Doc("A file with the schema, relative to this file. Never exported.") @Nullable
+            String schemaFile,
+
+            @Doc("The text of the schema, without a schemaFile.") @Nullable
+            String schema) {}
+
     @Doc("A user.")
     public record User(
             @Doc("The name.") String name,

@@ -13,6 +13,8 @@ import io.takhin.cli.output.View;
 import io.takhin.cli.topic.TopicReader;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
+import io.takhin.common.admin.schema.SchemaList;
+import io.takhin.common.admin.schema.SchemaMethods;
 import io.takhin.common.admin.security.AclList;
 import io.takhin.common.admin.security.QuotaList;
 import io.takhin.common.admin.security.SecurityMethods;
@@ -44,6 +46,7 @@ public record ExportCommand(Clients clients) implements Command {
         /** Topics with their configs. */
         TOPICS,
         /** Users without passwords. */
+        SUBJECTS,
         USERS,
         /** The access control list. */
         ACLS,
@@ -54,7 +57,7 @@ public record ExportCommand(Clients clients) implements Command {
     private static final Option<List<Part>> ONLY = Option.value(
                     "--only",
                     "PART,...",
-                    "print only these parts: defaults, topics, users, acls, quotas",
+                    "print only these parts: defaults, topics, subjects, users, acls, quotas",
                     ExportCommand::parts,
                     List.of(Part.values()))
             .completing(new Completes.Several(new Completes.Words(Values.names(Part.class))));
@@ -69,6 +72,9 @@ public record ExportCommand(Clients clients) implements Command {
                         + " create the users in another cluster, add passwordFile or passwordVariable, see takhin"
                         + " apply. Not included either are records, and the other configs that Kafka's tools set for"
                         + " brokers, consumer groups and share groups; \"takhin backup create\" saves both.")
+                .details("Of the schema registry it prints the latest version of each subject, and the versions that"
+                        + " these refer to. In another cluster they get other ids; to keep the ids of existing"
+                        + " records, use takhin schema import.")
                 .options(ONLY)
                 .example("takhin export > cluster.yaml", "edit the file, then run takhin apply -f cluster.yaml")
                 .output(ClusterState.class)
@@ -80,10 +86,15 @@ public record ExportCommand(Clients clients) implements Command {
         try (var client = clients.open(invocation.globals())) {
             var timeout = invocation.globals().timeoutOrDefault();
             var parts = invocation.get(ONLY);
+            var subjects = parts.contains(Part.SUBJECTS)
+                    ? client.call(SchemaMethods.LIST, new SchemaList.Request(false), timeout)
+                    : SchemaList.Reply.OFF;
             var state = new ClusterState(
                     null,
                     parts.contains(Part.DEFAULTS) ? defaults(client, timeout) : null,
                     parts.contains(Part.TOPICS) ? topics(client, timeout) : null,
+                    subjects.enabled() ? Values.name(subjects.compatibility()) : null,
+                    subjects.enabled() ? SubjectPlanner.export(client, timeout, subjects) : null,
                     parts.contains(Part.USERS) ? users(client, timeout) : null,
                     parts.contains(Part.ACLS) ? acls(client, timeout) : null,
                     parts.contains(Part.QUOTAS)
@@ -138,7 +149,9 @@ public record ExportCommand(Clients clients) implements Command {
         client.call(AdminMethods.TOPIC_LIST, new TopicList.Request(false), timeout)
                 .all("an export")
                 .forEach(topic -> replicas.put(topic.name(), topic.replicationFactor()));
-        var names = List.copyOf(replicas.keySet());
+        var names = replicas.keySet().stream()
+                .filter(name -> !TopicPlanner.isRegistry(client, timeout, name))
+                .toList();
         return TopicReader.read(client, names, () -> timeout).stream()
                 .map(topic -> new ClusterState.Topic(
                         topic.name(),

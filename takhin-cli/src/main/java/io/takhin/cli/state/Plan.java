@@ -37,7 +37,14 @@ final class Plan {
     }
 
     void add(Change change, Consumer<Boolean> run) {
-        (change.action() == Action.DELETE ? deletions : steps).add(new Step(List.of(change), run));
+        add(List.of(change), run);
+    }
+
+    /** Adds one request that makes several changes. */
+    void add(List<Change> changes, Consumer<Boolean> run) {
+        if (!changes.isEmpty()) {
+            (changes.getFirst().action() == Action.DELETE ? deletions : steps).add(new Step(changes, run));
+        }
     }
 
     /**

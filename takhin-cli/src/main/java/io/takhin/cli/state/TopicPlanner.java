@@ -8,6 +8,8 @@ import io.takhin.cli.topic.TopicCreateCommand;
 import io.takhin.cli.topic.TopicReader;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
+import io.takhin.common.admin.schema.SchemaList;
+import io.takhin.common.admin.schema.SchemaMethods;
 import io.takhin.common.admin.topic.TopicAddPartitions;
 import io.takhin.common.admin.topic.TopicAlter;
 import io.takhin.common.admin.topic.TopicCreate;
@@ -48,6 +50,9 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
         var named = new LinkedHashMap<String, ClusterState.Topic>();
         var byCollisionKey = new HashMap<String, String>();
         for (var topic : wanted) {
+            if (isRegistry(client, timeout, topic.name())) {
+                continue;
+            }
             if (named.put(topic.name(), topic) != null) {
                 throw TakhinException.of(ErrorCode.USAGE, "topic " + topic.name() + " is in the file twice");
             }
@@ -84,7 +89,15 @@ record TopicPlanner(AdminClient client, Duration timeout, Plan plan, Consumer<St
         }
         existing.values().stream()
                 .filter(topic -> !named.containsKey(topic.name()) && !TopicNames.isInternal(topic.name()))
+                .filter(topic -> !isRegistry(client, timeout, topic.name()))
                 .forEach(this::unlisted);
+    }
+
+    /** Whether a topic belongs to the built-in schema registry, which creates and configures it. */
+    static boolean isRegistry(AdminClient client, Duration timeout, String topic) {
+        return topic.equals(TopicNames.SCHEMAS)
+                && client.call(SchemaMethods.LIST, new SchemaList.Request(false), timeout)
+                        .enabled();
     }
 
     private void create(ClusterState.Topic topic) {

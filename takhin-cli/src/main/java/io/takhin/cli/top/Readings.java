@@ -265,7 +265,7 @@ final class Readings {
     }
 
     /** An earlier reading for a new topic. */
-    private static final TopicMetrics NOTHING = new TopicMetrics("", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    private static final TopicMetrics NOTHING = new TopicMetrics("", 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /** An earlier reading for a new node. */
     private static final NodeMetrics NONE = new NodeMetrics(

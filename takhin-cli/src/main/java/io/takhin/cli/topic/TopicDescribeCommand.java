@@ -10,6 +10,7 @@ import io.takhin.cli.command.Invocation;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Block;
 import io.takhin.cli.output.Block.Field;
+import io.takhin.cli.output.OutputForm;
 import io.takhin.cli.output.Table;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 
 /** {@code topic describe}. */
 public record TopicDescribeCommand(Clients clients) implements Command {
@@ -75,18 +77,23 @@ public record TopicDescribeCommand(Clients clients) implements Command {
     }
 
     @Override
-    public void run(Invocation invocation) throws IOException {
+    public void run(Invocation invocation) throws IOException, InterruptedException {
+        var validated = new TreeSet<String>();
         try (var client = clients.open(invocation.globals())) {
-            TopicOptions.each(
-                    invocation,
-                    invocation.get(TOPICS),
-                    VIEW,
-                    Described::new,
-                    _ -> false,
-                    name -> client.call(
-                            AdminMethods.TOPIC_DESCRIBE,
-                            new TopicDescribe.Request(name),
-                            invocation.globals().timeoutOrDefault()));
+            TopicOptions.each(invocation, invocation.get(TOPICS), VIEW, Described::new, _ -> false, name -> {
+                var topic = client.call(
+                        AdminMethods.TOPIC_DESCRIBE,
+                        new TopicDescribe.Request(name),
+                        invocation.globals().timeoutOrDefault());
+                if (topic.configs().stream().anyMatch(config -> config.name().startsWith("schema.validation."))) {
+                    validated.add(name);
+                }
+                return topic;
+            });
+        }
+        var form = invocation.globals().output();
+        if (!validated.isEmpty() && (form == OutputForm.TABLE || form == OutputForm.WIDE)) {
+            SchemaViolations.note(invocation, clients, validated);
         }
     }
 

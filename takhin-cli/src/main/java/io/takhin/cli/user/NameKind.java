@@ -12,6 +12,8 @@ public enum NameKind {
     TOPIC("topic list"),
     /** A consumer group. */
     GROUP("group list"),
+    /** A subject of the schema registry. */
+    SUBJECT("schema list"),
     /** A user. */
     USER("user list"),
     /** A node id. Its listing command works without a majority, which completing {@code recover --lost} needs. */

@@ -10,6 +10,7 @@ import io.takhin.daemon.harness.RegistryHttp;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,48 @@ class SchemaRestoreIT {
                                 .id()),
                         ids::toString);
             }
+        }
+    }
+
+    @Test
+    void givesNoIdToAnotherSchemaThatARecoveryHasLost() {
+        try (daemons) {
+            // Given: only the lost nodes have the second schema
+            var addresses = IntStream.rangeClosed(1, 3)
+                    .mapToObj(node -> {
+                        var address = withRegistry(node);
+                        daemons.useDirectory(node, directory.resolve("node-" + node));
+                        daemons.startAgain(node, 1, 2, 3);
+                        return address;
+                    })
+                    .toList();
+            IntStream.rangeClosed(1, 3).forEach(daemons::awaitReady);
+            int kept = http.register(addresses.getFirst(), "orders-value", 1).id();
+            run("wait", "in-sync");
+            daemons.kill(1);
+            daemons.await(
+                    "a registration without node 1",
+                    () -> http.register(addresses.getLast(), "orders-value", 2).status() == 200);
+            int lost = http.register(addresses.getLast(), "orders-value", 2).id();
+            daemons.kill(2);
+            daemons.kill(3);
+
+            // When
+            withRegistry(1);
+            CliNodes.startUnhealthy(daemons, 1, directory.resolve("node-1"));
+            run("recover", "--lost", "2,3", "--yes");
+            daemons.await(
+                    "a registration after the recovery",
+                    () -> http.register(addresses.getFirst(), "orders-value", 3).status() == 200);
+
+            // Then
+            assertTrue(http.register(addresses.getFirst(), "orders-value", 3).id() > lost);
+            assertEquals(
+                    kept, http.register(addresses.getFirst(), "orders-value", 1).id());
+            assertEquals(
+                    404,
+                    http.send(addresses.getFirst(), "GET /schemas/ids/" + lost, "")
+                            .status());
         }
     }
 

@@ -95,7 +95,7 @@ class CompletionIT {
                 "takhin --bootstrap 127.0.0.1:7070 topic describe p|payments",
                 "takhin --bootstrap other:1 topic describe p|''",
                 "takhin consume --from @5 or|orders",
-                "takhin schema topic al|alter",
+                "takhin output-schema topic al|alter",
                 "takhin wait top|topic=",
                 "takhin produce orders --compression gz|gzip",
                 "takhin group describe team:|audit billing",
@@ -205,7 +205,7 @@ class CompletionIT {
                 "takhin topic list --output=y|--output=yaml",
                 "takhin --context dev topic describe |orders",
                 "takhin topic describe --context=prod |''",
-                "takhin schema topic al|alter",
+                "takhin output-schema topic al|alter",
             })
     void offersWhatFitsInFish(String line, String expected) throws IOException, InterruptedException {
         // Given

@@ -23,6 +23,10 @@ class SuggestionsTest {
 
     /** Placeholders of values that only the user knows. */
     private static final Set<String> FREE = Set.of(
+            "VERSION",
+            "OLD",
+            "NEW",
+            "NAME=SUBJECT",
             "N",
             "NAME",
             "NAME=VALUE",
@@ -71,7 +75,7 @@ class SuggestionsTest {
                 "topic list -o js|json jsonl",
                 "topic list --output=js|--output=json --output=jsonl",
                 "-o json topic describe o|orders",
-                "schema topic al|alter",
+                "output-schema topic al|alter",
                 "wait top|topic=",
                 "consume orders --from |start end earliest latest -10 -5m -1h 2026-01-31T00:00:00Z",
                 "consume orders --from -5|-5m",
@@ -120,7 +124,7 @@ class SuggestionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"TOPIC", "GROUP", "USER", "MIRROR", "CONTEXT"})
+    @EnumSource(names = {"TOPIC", "GROUP", "SUBJECT", "USER", "MIRROR", "CONTEXT"})
     void offersTheKindThatAParameterIsNamedAfter(NameKind kind) {
         var wrong = parameters().stream()
                 .filter(each -> each.label.equals(kind.name()) || each.place.endsWith(" --" + kind.word()))

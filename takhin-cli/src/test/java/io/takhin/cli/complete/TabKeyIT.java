@@ -51,6 +51,7 @@ class TabKeyIT {
                         "group describe team:|billing",
                         "consume orders -g |team:billing",
                         "acl allow joe read --type group |team:billing");
+            case SUBJECT -> List.of("schema show |orders-value", "produce orders --value-schema o|rders-value");
             case USER -> List.of("user delete joe@e|xample.com", "token create --user j|oe@example.com");
             case NODE ->
                 List.of(
@@ -75,7 +76,7 @@ class TabKeyIT {
                 "topic delete --if-e|xists",
                 "topic list -o ya|ml",
                 "topic create t --config=cleanup.policy=d|elete",
-                "export --only defaults,topics,acls,users,|quotas"));
+                "export --only defaults,topics,subjects,acls,users,|quotas"));
         for (var kind : NameKind.values()) {
             lines.addAll(lines(kind));
         }
@@ -84,11 +85,13 @@ class TabKeyIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
+        DAEMONS.set("TAKHIN_SCHEMA_REGISTRY_LISTEN", "127.0.0.1:0");
         DAEMONS.startVoters(directory, NODE);
         startStandalone(DAEMONS, SOURCE, directory.resolve("source"));
         var data = directory.resolve("node-" + NODE);
         var password = Files.writeString(Files.createTempFile(directory, "password", ""), "a long enough password");
         run(data, "topic create orders payments");
+        run(data, "schema register orders-value " + Files.writeString(directory.resolve("order.avsc"), "\"int\""));
         run(data, "group seek team:billing --to start --topic orders");
         run(data, "user create joe@example.com --password-file " + password);
         run(data, "token create --user joe@example.com");

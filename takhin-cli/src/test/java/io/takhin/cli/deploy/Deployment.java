@@ -109,7 +109,8 @@ final class Deployment {
                 mapping(documents(COMPOSE).getFirst().get("services")).entrySet()) {
             var environment = new LinkedHashMap<>(image());
             mapping(at(service.getValue(), "environment"))
-                    .forEach((name, value) -> environment.put(name, String.valueOf(value)));
+                    .forEach((name, value) ->
+                            environment.put(name, String.valueOf(value).replaceAll("[$][{]\\w+:-(.*)}", "$1")));
             nodes.put(service.getKey(), environment);
         }
         return nodes;

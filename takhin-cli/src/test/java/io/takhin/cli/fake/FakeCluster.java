@@ -153,7 +153,7 @@ public final class FakeCluster implements Clients {
                 commit,
                 List.of(
                         new TopicMetrics(
-                                "__consumer_offsets", 1, leads ? 1 : 0, 4096, 0, 0, 0, 0, 0, 0, 0, leads ? 4096 : 0),
+                                "__consumer_offsets", 1, leads ? 1 : 0, 4096, 0, 0, 0, 0, 0, 0, 0, leads ? 4096 : 0, 0),
                         new TopicMetrics(
                                 "orders",
                                 6,
@@ -166,7 +166,8 @@ public final class FakeCluster implements Clients {
                                 400L * rounds,
                                 0,
                                 48_000_000L * rounds,
-                                leads ? 1_500_000_000L : 1_000_000_000L)),
+                                leads ? 1_500_000_000L : 1_000_000_000L,
+                                0)),
                 0,
                 List.of(new RaftGroup(
                         "data-0",

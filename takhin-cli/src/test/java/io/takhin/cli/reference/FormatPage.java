@@ -123,7 +123,7 @@ final class FormatPage {
                     """)
                 .paragraph("on one line. Bytes are {\"utf8\":TEXT}, {\"b64\":BASE64} if they are not valid UTF-8, or"
                         + " null. Each header is a list of its name and its value; a name that is not valid UTF-8"
-                        + " is {\"b64\":BASE64}. Headers keep their order. \"takhin schema consume\" prints the"
+                        + " is {\"b64\":BASE64}. Headers keep their order. \"takhin output-schema consume\" prints the"
                         + " JSON Schema.");
     }
 

@@ -80,7 +80,7 @@ final class ProgramPage {
                 .item(bold("wide"), "A table with all columns.")
                 .item(
                         bold("json"),
-                        "One JSON document. Members are only added; \"takhin schema COMMAND\""
+                        "One JSON document. Members are only added; \"takhin output-schema COMMAND\""
                                 + " prints its JSON Schema.")
                 .item(bold("jsonl"), "One line of JSON per item of a list.")
                 .item(bold("yaml"), "The document as YAML.")

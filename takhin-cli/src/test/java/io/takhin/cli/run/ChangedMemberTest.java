@@ -38,7 +38,9 @@ class ChangedMemberTest {
             "leader",
             "ca",
             "new-cluster",
+            "output-schema",
             "schema",
+            "diff",
             "help",
             "completion",
             "version");
@@ -68,7 +70,7 @@ class ChangedMemberTest {
         var cli = new CliRun(new FakeAdminClient());
 
         // When
-        cli.run(("schema " + name).split(" "));
+        cli.run(("output-schema " + name).split(" "));
 
         // Then
         if (READING.contains(command.path().getLast()) || EXCEPTIONS.contains(name)) {

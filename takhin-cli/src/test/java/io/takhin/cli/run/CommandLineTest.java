@@ -424,7 +424,7 @@ class CommandLineTest {
                 var cli = new CliRun(new FakeAdminClient());
 
                 // When
-                var code = cli.run(("schema " + entry.name()).split(" "));
+                var code = cli.run(("output-schema " + entry.name()).split(" "));
 
                 // Then
                 assertEquals(ExitCode.OK, code);

@@ -12,8 +12,8 @@ import com.google.protobuf.TimestampProto;
 import com.sun.net.httpserver.HttpServer;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.schema.SchemaCodecs;
 import io.takhin.common.schema.SchemaDecoder;
-import io.takhin.common.schema.SchemaDecoders;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,7 +51,8 @@ class RegistryDecoderTest {
         });
         server.start();
         var address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        decoder = SchemaDecoders.load().of(address, null);
+        var codecs = SchemaCodecs.load();
+        decoder = codecs.decoder(codecs.remote(address, null));
     }
 
     @AfterEach
@@ -62,11 +63,11 @@ class RegistryDecoderTest {
     @Test
     void decodesAvroWithReferences() {
         // Given
-        replies.put("/schemas/ids/7?format=", """
+        replies.put("/schemas/ids/7", """
             {"schema": "{\\"type\\":\\"record\\",\\"name\\":\\"O\\",\\"fields\\":[{\\"name\\":\\"id\\",\\"type\\":\\"long\\"},{\\"name\\":\\"p\\",\\"type\\":\\"P\\"}]}",
              "references": [{"name": "P", "subject": "p s", "version": 2}]}\
             """);
-        replies.put("/subjects/p+s/versions/2?format=", """
+        replies.put("/subjects/p%20s/versions/2?deleted=true", """
             {"schema": "{\\"type\\":\\"record\\",\\"name\\":\\"P\\",\\"fields\\":[{\\"name\\":\\"name\\",\\"type\\":[\\"null\\",\\"string\\"]}]}"}\
             """);
 
@@ -74,7 +75,7 @@ class RegistryDecoderTest {
         var json = decode("00 00000007 54 02 04 6869"); // 42, the second of the union, "hi"
 
         // Then
-        assertEquals("{\"id\": 42, \"p\": {\"name\": \"hi\"}}", json);
+        assertEquals("{\"id\":42,\"p\":{\"name\":\"hi\"}}", json);
     }
 
     @Test
@@ -100,7 +101,7 @@ class RegistryDecoderTest {
         var json = decode("00 00000008 02 02 0a 02 0102 12 02 0805"); // one index, 1; id 1 and 2; seconds 5
 
         // Then
-        assertEquals("{\"id\":[\"1\",\"2\"],\"createdAt\":{\"seconds\":\"5\"}}", json);
+        assertEquals("{\"id\":[\"1\",\"2\"],\"createdAt\":\"1970-01-01T00:00:05Z\"}", json);
     }
 
     @Test
@@ -147,9 +148,8 @@ class RegistryDecoderTest {
 
     /** Makes a file of Protobuf the schema 8. */
     private void replyWithProtobuf(FileDescriptorProto file) {
-        replies.put("/schemas/ids/8?format=", "{\"schemaType\": \"PROTOBUF\", \"schema\": \"syntax...\"}");
         replies.put(
-                "/schemas/ids/8?format=serialized",
+                "/schemas/ids/8",
                 "{\"schemaType\": \"PROTOBUF\", \"schema\": \""
                         + Base64.getEncoder().encodeToString(file.toByteArray()) + "\"}");
     }
@@ -157,7 +157,7 @@ class RegistryDecoderTest {
     @Test
     void passesJsonOn() {
         // Given
-        replies.put("/schemas/ids/9?format=", "{\"schemaType\": \"JSON\", \"schema\": \"{}\"}");
+        replies.put("/schemas/ids/9", "{\"schemaType\": \"JSON\", \"schema\": \"{}\"}");
 
         // Then
         assertEquals("{}", decode("00 00000009 7b7d"));
@@ -177,7 +177,7 @@ class RegistryDecoderTest {
     @Test
     void refusesDataThatDoesNotMatchItsSchema() {
         // Given
-        replies.put("/schemas/ids/7?format=", "{\"schema\": \"\\\"string\\\"\"}");
+        replies.put("/schemas/ids/7", "{\"schema\": \"\\\"string\\\"\"}");
 
         // When
         var failure = assertThrows(TakhinException.class, () -> decode("00 00000007 7f"));
@@ -188,24 +188,23 @@ class RegistryDecoderTest {
 
     @Test
     void refusesAvroThatAnnouncesMoreThanThereIs() {
-        // Given: Avro reads its limits when it parses the first fixed type
+        // Given
         replies.put(
-                "/schemas/ids/6?format=",
+                "/schemas/ids/6",
                 "{\"schema\": \"{\\\"type\\\":\\\"fixed\\\",\\\"name\\\":\\\"F\\\",\\\"size\\\":1}\"}");
-        assertEquals("[1]", decode("00 00000006 01"));
-        replies.put(
-                "/schemas/ids/7?format=", "{\"schema\": \"{\\\"type\\\":\\\"array\\\",\\\"items\\\":\\\"null\\\"}\"}");
-        replies.put("/schemas/ids/8?format=", "{\"schema\": \"\\\"string\\\"\"}");
+        assertEquals("\"\\u0001\"", decode("00 00000006 01"));
+        replies.put("/schemas/ids/7", "{\"schema\": \"{\\\"type\\\":\\\"array\\\",\\\"items\\\":\\\"null\\\"}\"}");
+        replies.put("/schemas/ids/8", "{\"schema\": \"\\\"string\\\"\"}");
 
         // When
         var array = assertThrows(TakhinException.class, () -> decode("00 00000007 8080808008 00"));
         var text = assertThrows(TakhinException.class, () -> decode("00 00000008 8080808008 61"));
 
         // Then
-        assertEquals("[null, null]", decode("00 00000007 04 00"));
+        assertEquals("[null,null]", decode("00 00000007 04 00"));
         assertEquals(ErrorCode.BAD_DATA, array.error().code());
         assertEquals(ErrorCode.BAD_DATA, text.error().code());
-        assertTrue(text.error().message().contains("exceeds maximum"), text.error()::message);
+        assertTrue(text.error().message().contains("announces a field of"), text.error()::message);
     }
 
     /** Makes a record the schema 7 that contains the next one twice, and so on; the last one needs no bytes. */
@@ -219,7 +218,7 @@ class RegistryDecoderTest {
     }
 
     private void replyWithAvro(String schema) {
-        replies.put("/schemas/ids/7?format=", "{\"schema\": \"" + schema.replace("'", "\\\"") + "\"}");
+        replies.put("/schemas/ids/7", "{\"schema\": \"" + schema.replace("'", "\\\"") + "\"}");
     }
 
     @Test
@@ -249,7 +248,7 @@ class RegistryDecoderTest {
         var failure = assertThrows(TakhinException.class, () -> decode("00 00000007 a09c01 00"));
 
         // Then
-        assertTrue(failure.error().message().contains("too many fields"), failure.error()::message);
+        assertEquals(ErrorCode.BAD_DATA, failure.error().code());
     }
 
     @Test
@@ -279,7 +278,7 @@ class RegistryDecoderTest {
         assertTrue(protobuf.error().message().contains("longer than"), protobuf.error()::message);
         assertTrue(decode("00 00000008 00" + "0a020801".repeat(10)).length() > 200_000);
         var tenItems = HexFormat.of().parseHex("000000000800" + "0a020801".repeat(10));
-        assertThrows(TakhinException.class, () -> decoder.toJson(tenItems, 0, tenItems.length, 100_000));
+        assertThrows(TakhinException.class, () -> decoder.toJson(tenItems, 100_000));
     }
 
     @Test
@@ -302,7 +301,7 @@ class RegistryDecoderTest {
 
         // Then: a tree with one on the left, which has one in its list
         assertEquals(
-                "{\"left\": {\"left\": null, \"all\": [{\"left\": null, \"all\": []}]}, \"all\": []}",
+                "{\"left\":{\"left\":null,\"all\":[{\"left\":null,\"all\":[]}]},\"all\":[]}",
                 decode("00 00000007 02 00 02 00 00 00 00"));
     }
 
@@ -334,6 +333,6 @@ class RegistryDecoderTest {
     private String decode(String hex) {
         var bytes = new ByteArrayOutputStream();
         bytes.writeBytes(HexFormat.of().parseHex(hex.replace(" ", "")));
-        return decoder.toJson(bytes.toByteArray(), 0, bytes.size());
+        return decoder.toJson(bytes.toByteArray(), Integer.MAX_VALUE);
     }
 }

@@ -37,6 +37,7 @@ import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.admin.mirror.MirrorMethods;
 import io.takhin.common.admin.record.RecordRead;
 import io.takhin.common.admin.record.RecordWrite;
+import io.takhin.common.admin.schema.SchemaMethods;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.topic.TopicAddPartitions;
 import io.takhin.common.admin.topic.TopicAlter;
@@ -438,6 +439,7 @@ public final class AdminMethods {
                 RESTORE_BEGIN,
                 RESTORE_OFFSETS,
                 RESTORE_END));
+        all.addAll(SchemaMethods.all());
         all.addAll(MirrorMethods.all());
         all.addAll(SecurityMethods.all());
         return List.copyOf(all);

@@ -6,9 +6,9 @@ import io.takhin.common.json.Doc;
 @Doc("The web UI, which the admin listener serves.")
 public record WebUiConfig(
         @Setting("")
-        @Doc("Address of a schema registry with the HTTP API of Confluent's, such as http://registry:8081, to show keys"
-                + " and values in Avro and Protobuf as JSON. Empty for none. The node contacts no other address for"
-                + " this.")
+        @Doc("Address of a schema registry with the HTTP API of Confluent's, such as http://registry:8081, to show"
+                + " keys and values in Avro and Protobuf as JSON. Empty for the built-in registry. The node contacts no"
+                + " other address for this.")
         String schemaRegistry,
 
         @Setting("")

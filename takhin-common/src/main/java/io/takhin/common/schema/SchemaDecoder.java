@@ -1,34 +1,15 @@
 package io.takhin.common.schema;
 
-import java.nio.ByteBuffer;
-
-/** Decodes keys and values that start with the id of a schema. Used by one thread. */
+/** Decodes keys and values with the schemas that they name. Used by one thread. */
+@FunctionalInterface
 public interface SchemaDecoder {
 
-    /** Length of the prefix: a zero byte and the id in four bytes, big-endian, at least 1. */
-    int PREFIX_BYTES = 5;
-
-    /** Whether bytes start with a prefix. */
-    static boolean hasPrefix(byte[] bytes, int offset, int length) {
-        return length >= PREFIX_BYTES
-                && bytes[offset] == 0
-                && ByteBuffer.wrap(bytes, offset + 1, Integer.BYTES).getInt() > 0;
-    }
-
     /**
-     * Decodes bytes with a prefix to JSON.
+     * Decodes a {@linkplain SchemaId frame} to JSON on one line.
      *
-     * @throws io.takhin.common.error.TakhinException with UNREACHABLE, NOT_FOUND or UNAUTHENTICATED if the registry
-     *     does not return the schema, with BAD_DATA if the bytes do not match it; the cause of UNREACHABLE is the
-     *     {@link java.io.IOException}
+     * @param charsMax about the most characters that decoding may expand it to
+     * @throws io.takhin.common.error.TakhinException with NOT_FOUND if the registry does not have the schema, with
+     *     BAD_DATA if the bytes do not match it, and with another code if the registry does not answer or refuses
      */
-    String toJson(byte[] bytes, int offset, int length);
-
-    /**
-     * Decodes bytes with a prefix to JSON, but fails with BAD_DATA once decoding has expanded them to about
-     * {@code charsMax} characters.
-     */
-    default String toJson(byte[] bytes, int offset, int length, int charsMax) {
-        return toJson(bytes, offset, length);
-    }
+    String toJson(byte[] frame, int charsMax);
 }

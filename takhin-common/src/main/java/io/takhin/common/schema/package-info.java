@@ -1,4 +1,4 @@
-/** The interface to decode values with a schema registry; its libraries stay in takhin-schema. */
+/** Schemas and the records that name them. The libraries for their formats stay in takhin-schema. */
 @NullMarked
 package io.takhin.common.schema;
 

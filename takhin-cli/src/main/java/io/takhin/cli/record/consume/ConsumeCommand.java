@@ -11,13 +11,13 @@ import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.format.Format;
+import io.takhin.cli.schema.Registries;
 import io.takhin.common.admin.record.RecordFilter;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.model.OffsetSpec;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -90,16 +90,10 @@ public record ConsumeCommand(Clients clients) implements Command {
                     Values.oneOf(Isolation.class))
             .completing(new Completes.Words(Values.names(Isolation.class)));
     private static final Option<Boolean> DECODE =
-            Option.flag("--decode", "decode Avro, Protobuf and JSON with the schemas of --schema-registry");
-    private static final Option<Optional<URI>> SCHEMA_REGISTRY = Option.value(
-            "--schema-registry",
-            "URL",
-            "the schema registry; implies --decode (default: TAKHIN_SCHEMA_REGISTRY)",
-            Values::url);
+            Option.flag("--decode", "print keys and values that have a schema as JSON: Avro, Protobuf and JSON Schema");
     private static final Option<Boolean> WAIT_TOPIC =
             Option.flag("--wait-topic", "wait for topics that do not exist yet");
 
-    private static final String REGISTRY_VARIABLE = "TAKHIN_SCHEMA_REGISTRY";
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FOR_EVER = Duration.ofDays(365);
 
@@ -112,9 +106,9 @@ public record ConsumeCommand(Clients clients) implements Command {
                         + " with fewer records. With --to or --tail, a warning names a transaction that is still"
                         + " open: --to end and --tail stop there, and --to with an offset or a time waits for it."
                         + " If the node fails, the command continues at another one, each record once.")
-                .details(
-                        "In a pipe each value is a line. On a terminal partition, offset, time, headers and key precede"
-                                + " the value, JSON is indented, and control characters are escaped.")
+                .details("In a pipe each value is a line. On a terminal partition, offset, time, headers and key"
+                        + " precede the value, JSON is indented, schemas are decoded where that is possible, and"
+                        + " control characters are escaped.")
                 .details("Exits 9 if the deadline passes before -n records have arrived or --to is reached, and 0 if"
                         + " the reader of its output closes the pipe. Except with --share or --tail, a warning"
                         + " names the offsets that retention or a trim has deleted before they were read; with"
@@ -126,10 +120,11 @@ public record ConsumeCommand(Clients clients) implements Command {
                         + " it reads each partition back until it has N or the partition starts, and prints those"
                         + " with the newest timestamps, in order for each partition. --from and --to limit where"
                         + " it looks.")
-                .details("--key, --grep, --regex and --json-field search on the node, which sends only the records"
-                        + " that meet all of them. Add --to end to stop at the end, or --tail N for the newest"
-                        + " matches. A search that is interrupted or times out names the offsets that it has not"
-                        + " searched. Bytes are searched as they are stored, before --decode.")
+                .details("--key, --grep, --regex and --json-field search on the node, which sends only the records that"
+                        + " meet all of them. Add --to end to stop at the end, or --tail N for the newest matches."
+                        + " A search that is interrupted or times out names the offsets that it has not searched."
+                        + " Keys and values are searched as they are stored, and as JSON if the node's registry"
+                        + " has their schema.")
                 .details("With --group, an offset is committed only after its record was written, and the next run"
                         + " continues there. --from start or end applies to topics in which the group has no offsets."
                         + " For scripts that"
@@ -164,7 +159,7 @@ public record ConsumeCommand(Clients clients) implements Command {
                         MemberSetup.COMMIT,
                         MemberSetup.PREFETCH,
                         DECODE,
-                        SCHEMA_REGISTRY)
+                        Registries.URL)
                 .exits(
                         ExitCode.NOT_FOUND,
                         ExitCode.NO_LEADER,
@@ -179,9 +174,7 @@ public record ConsumeCommand(Clients clients) implements Command {
                         "takhin consume orders --json-field customer.id=42 --from -1h --to end", "search the last hour")
                 .example("takhin consume orders --group billing --idle 5s", "what the group has not read yet")
                 .example("takhin consume jobs --share workers -n 1", "take one record from a queue")
-                .example(
-                        "takhin consume orders --decode --schema-registry http://registry:8081",
-                        "values in Avro or Protobuf as JSON")
+                .example("takhin consume orders --decode", "values in Avro or Protobuf as JSON")
                 .example("takhin consume orders --from -5m -f '%p:%o %k %v\\n'", "from five minutes ago, in a format")
                 .example("takhin consume orders --from 2026-01-31T12:00:00Z -o jsonl", "complete records since a time")
                 .build();
@@ -254,19 +247,12 @@ public record ConsumeCommand(Clients clients) implements Command {
         return Optional.of(filter).filter(wanted -> !wanted.equals(RecordFilter.NONE));
     }
 
-    private static RecordWriter decoding(Invocation invocation, RecordWriter writer) {
-        if (!invocation.get(DECODE) && invocation.get(SCHEMA_REGISTRY).isEmpty()) {
-            return writer;
-        }
-        var env = invocation.console().env();
-        var registry = invocation
-                .get(SCHEMA_REGISTRY)
-                .or(() -> Optional.ofNullable(env.get(REGISTRY_VARIABLE))
-                        .filter(url -> !url.isEmpty())
-                        .flatMap(url -> Values.read(REGISTRY_VARIABLE, SCHEMA_REGISTRY.reader(), List.of(url))))
-                .orElseThrow(() -> TakhinException.of(
-                        ErrorCode.USAGE, "--decode needs --schema-registry URL or TAKHIN_SCHEMA_REGISTRY"));
-        return DecodingWriter.of(writer, registry, env);
+    private RecordWriter decoding(Invocation invocation, RecordWriter writer) {
+        boolean demanded =
+                invocation.get(DECODE) || invocation.get(Registries.URL).isPresent();
+        return demanded || writer instanceof TerminalWriter
+                ? new DecodingWriter(writer, Registries.of(invocation, clients), demanded)
+                : writer;
     }
 
     private static String format(String text) {

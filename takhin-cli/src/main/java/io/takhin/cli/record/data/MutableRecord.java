@@ -1,6 +1,7 @@
 package io.takhin.cli.record.data;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -75,6 +76,31 @@ public final class MutableRecord {
         headerNames.get(headerCount).setNull();
         headerValues.get(headerCount).setNull();
         return headerCount++;
+    }
+
+    /** The index of the last header with a name and a value; -1 if there is none. */
+    public int lastHeader(byte[] name) {
+        int index = headerCount - 1;
+        while (index >= 0 && (!hasName(index, name) || headerValues.get(index).isNull())) {
+            index--;
+        }
+        return index;
+    }
+
+    /** Removes the headers with a name. */
+    public void removeHeaders(byte[] name) {
+        for (int index = headerCount - 1; index >= 0; index--) {
+            if (hasName(index, name)) {
+                headerNames.remove(index);
+                headerValues.remove(index);
+                headerCount--;
+            }
+        }
+    }
+
+    private boolean hasName(int index, byte[] name) {
+        var own = headerNames.get(index);
+        return Arrays.equals(own.array(), own.offset(), own.offset() + own.size(), name, 0, name.length);
     }
 
     /** Removes all headers. */

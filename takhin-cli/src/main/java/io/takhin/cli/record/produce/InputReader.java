@@ -21,6 +21,7 @@ final class InputReader {
     private static final int RECORD_BYTES_MAX = 128 << 20;
 
     private final RecordReader reader;
+    private final Encoding encoding;
     private final RecordAccumulator destination;
     private final boolean skipBad;
     private final Consumer<String> notes;
@@ -33,8 +34,14 @@ final class InputReader {
      * @param skipBad whether to continue after a malformed record
      * @param notes receives a message for each skipped record
      */
-    InputReader(RecordReader reader, RecordAccumulator destination, boolean skipBad, Consumer<String> notes) {
+    InputReader(
+            RecordReader reader,
+            Encoding encoding,
+            RecordAccumulator destination,
+            boolean skipBad,
+            Consumer<String> notes) {
         this.reader = reader;
+        this.encoding = encoding;
         this.destination = destination;
         this.skipBad = skipBad;
         this.notes = notes;
@@ -71,6 +78,7 @@ final class InputReader {
                 more = reader.read(window, record);
                 if (more) {
                     recordNumber++;
+                    encoding.apply(record, start);
                     destination.accept(record, start);
                     more = window.position() > start; // a format that matches an empty record must not loop
                 }

@@ -17,6 +17,7 @@ import io.takhin.cli.record.data.RecordReader;
 import io.takhin.cli.record.format.Format;
 import io.takhin.cli.record.format.FormatReader;
 import io.takhin.cli.record.json.JsonlReader;
+import io.takhin.cli.schema.Registries;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
@@ -100,8 +101,27 @@ public record ProduceCommand(Clients clients) implements Command {
                 .details("After a lost connection it reconnects and retries what was in flight; no record is"
                         + " written twice. If it is unknown at the end whether some records were"
                         + " written, it exits 9 and reports applied=unknown.")
+                .details("With --encode, values are JSON as takhin consume --decode prints it, and are written in"
+                        + " Confluent's wire format: Avro, Protobuf, or JSON that its schema accepts. A record"
+                        + " that does not match counts as malformed.")
                 .arguments(TOPIC)
-                .options(FORMAT, FILE, KEY, HEADER, PARTITION, KEEP_PARTITION, COMPRESSION, ACKS, ON_ERROR, TIMEOUT)
+                .options(
+                        FORMAT,
+                        FILE,
+                        KEY,
+                        HEADER,
+                        PARTITION,
+                        KEEP_PARTITION,
+                        COMPRESSION,
+                        ACKS,
+                        ON_ERROR,
+                        TIMEOUT,
+                        Encoding.ENCODE,
+                        Encoding.VALUE_SCHEMA,
+                        Encoding.KEY_SCHEMA,
+                        Encoding.VALUE_MESSAGE,
+                        Encoding.KEY_MESSAGE,
+                        Registries.URL)
                 .exits(
                         ExitCode.NOT_FOUND,
                         ExitCode.NO_LEADER,
@@ -110,6 +130,9 @@ public record ProduceCommand(Clients clients) implements Command {
                         ExitCode.INTERRUPTED)
                 .example("takhin produce orders < orders.txt", "a record per line")
                 .example("echo 'k1 v1' | takhin produce orders -f '%k %v\\n'", "a key and a value")
+                .example(
+                        "takhin produce orders --encode < orders.jsonl",
+                        "JSON lines, with the schema of subject orders-value")
                 .example("takhin consume a -o jsonl --to end | takhin produce b -f jsonl", "copy a topic exactly")
                 .output(ProduceSummary.class)
                 .build();
@@ -124,15 +147,20 @@ public record ProduceCommand(Clients clients) implements Command {
         var delivery = new DeliverySettings(
                 invocation.get(ACKS) == Acks.ALL, invocation.get(COMPRESSION), timeout.orElse(ACK_TIMEOUT));
         timeout.ifPresent(delivery::endWithin);
+        var encoding = Encoding.of(invocation, clients, invocation.get(TOPIC));
         try (var client = clients.open(invocation.globals())) {
             var destination = new RecordAccumulator(
                     client,
                     delivery,
-                    defaults(invocation, format),
+                    defaults(invocation, format, encoding),
                     tally,
                     invocation.console().clock());
             var reader = new InputReader(
-                    reader(format), destination, invocation.get(ON_ERROR) == OnError.SKIP, skipNotes(invocation));
+                    reader(format),
+                    encoding,
+                    destination,
+                    invocation.get(ON_ERROR) == OnError.SKIP,
+                    skipNotes(invocation));
             boolean typed = isTyped(invocation);
             var in = invocation.console().in();
             var files = new InputFiles(
@@ -189,7 +217,8 @@ public record ProduceCommand(Clients clients) implements Command {
         }
     }
 
-    private static RecordAccumulator.Defaults defaults(Invocation invocation, Optional<Format> format) {
+    private static RecordAccumulator.Defaults defaults(
+            Invocation invocation, Optional<Format> format, Encoding encoding) {
         boolean keep = invocation.get(KEEP_PARTITION)
                 || format.map(Format::namesPartition).orElse(false);
         if (keep && invocation.get(PARTITION).isPresent()) {
@@ -200,7 +229,7 @@ public record ProduceCommand(Clients clients) implements Command {
                 invocation.get(PARTITION),
                 keep,
                 false,
-                invocation.get(KEY).map(key -> key.getBytes(StandardCharsets.UTF_8)),
+                invocation.get(KEY).map(key -> encoding.defaultKey(key.getBytes(StandardCharsets.UTF_8))),
                 invocation.get(HEADER).stream()
                         .map(header -> Map.entry(
                                 header.getKey().getBytes(StandardCharsets.UTF_8),

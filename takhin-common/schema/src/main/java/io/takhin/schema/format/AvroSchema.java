@@ -1,12 +1,12 @@
 package io.takhin.schema.format;
 
+import io.takhin.common.schema.SchemaType;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.SystemLimitException;
 
 /** An Avro schema. Compatibility is that of Avro's schema resolution. */
 public final class AvroSchema implements ParsedSchema {
@@ -14,19 +14,6 @@ public final class AvroSchema implements ParsedSchema {
     /** The attributes that Avro prints in an order of its own. */
     private static final Set<String> STANDARD = Set.of(
             "type", "name", "namespace", "doc", "fields", "symbols", "items", "values", "size", "default", "order");
-
-    static {
-        // Avro allocates the announced length before it reads a string, and has no other way to limit it.
-        // It reads these properties when it parses the first schema.
-        var bytesMax = Long.toString(Math.min(Runtime.getRuntime().maxMemory() / 16, 64 << 20));
-        for (var limit : new String[] {
-            SystemLimitException.MAX_BYTES_LENGTH_PROPERTY, SystemLimitException.MAX_STRING_LENGTH_PROPERTY
-        }) {
-            if (System.getProperty(limit) == null) {
-                System.setProperty(limit, bytesMax);
-            }
-        }
-    }
 
     private final String source;
     private final List<AvroSchema> references;
@@ -81,6 +68,11 @@ public final class AvroSchema implements ParsedSchema {
     @Override
     public String normalized() {
         return JsonText.sorted(JsonText.read(text), STANDARD).toString();
+    }
+
+    @Override
+    public PayloadFormat payloads() {
+        return new AvroPayloads(schema);
     }
 
     List<Incompatibility> compare(AvroSchema writer) {

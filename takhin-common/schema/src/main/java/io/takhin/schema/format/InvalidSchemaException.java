@@ -8,7 +8,8 @@ public final class InvalidSchemaException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    InvalidSchemaException(String message) {
+    /** Takes the reason. */
+    public InvalidSchemaException(String message) {
         super(message);
     }
 

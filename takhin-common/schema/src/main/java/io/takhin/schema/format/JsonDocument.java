@@ -2,6 +2,7 @@ package io.takhin.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.SpecificationVersion;
 import java.net.URI;
@@ -9,12 +10,16 @@ import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +52,19 @@ final class JsonDocument {
     private static final List<String> WITH_NAMED_SCHEMAS =
             List.of("properties", "patternProperties", "dependencies", "dependentSchemas", "definitions", "$defs");
 
+    /** The keywords that only name and find subschemas. */
+    private static final Set<String> NAMING = Set.of(
+            "$schema",
+            "$id",
+            "id",
+            "$anchor",
+            "$dynamicAnchor",
+            "$dynamicRef",
+            "$recursiveAnchor",
+            "$recursiveRef",
+            "definitions",
+            "$defs");
+
     /** The keywords that each draft has added. */
     private static final Map<SpecificationVersion, List<String>> ADDED = Map.of(
             SpecificationVersion.DRAFT_6,
@@ -72,6 +90,7 @@ final class JsonDocument {
 
     private final Map<JsonNode, JsonNode> targets = new IdentityHashMap<>();
     private final Map<JsonNode, String> bases = new IdentityHashMap<>();
+    private final Set<JsonNode> subschemas = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Deque<JsonNode> unresolved = new ArrayDeque<>();
 
     /** Takes ownership of {@code root}. */
@@ -82,6 +101,7 @@ final class JsonDocument {
         references.values().forEach(other -> {
             resources.putAll(other.resources);
             targets.putAll(other.targets);
+            subschemas.addAll(other.subschemas);
         });
         references.forEach((name, other) -> {
             resources.put(name, other.root);
@@ -100,10 +120,55 @@ final class JsonDocument {
                     }
                 }));
         bases.keySet().forEach(this::requireEnd);
+        subschemas.addAll(bases.keySet());
     }
 
     JsonNode root() {
         return root;
+    }
+
+    SpecificationVersion draft() {
+        return draft;
+    }
+
+    /** A copy that has no ids, and in which each {@code $ref} names one of its own definitions. */
+    JsonNode bundled() {
+        var numbers = new IdentityHashMap<JsonNode, Integer>();
+        var used = new ArrayList<JsonNode>();
+        Function<JsonNode, String> pointer = target -> "#/definitions/"
+                + numbers.computeIfAbsent(target, _ -> {
+                    used.add(target);
+                    return used.size() - 1;
+                });
+        var bundle = JsonNodeFactory.instance.objectNode().put("$ref", pointer.apply(root));
+        var definitions = bundle.putObject("definitions");
+        for (int i = 0; i < used.size(); i++) {
+            definitions.set(String.valueOf(i), copy(used.get(i), pointer));
+        }
+        return bundle;
+    }
+
+    private JsonNode copy(JsonNode node, Function<JsonNode, String> pointer) {
+        if (node.isArray()) {
+            return JsonNodeFactory.instance
+                    .arrayNode()
+                    .addAll(node.valueStream().map(item -> copy(item, pointer)).toList());
+        }
+        if (!node.isObject()) {
+            return node;
+        }
+        var copy = JsonNodeFactory.instance.objectNode();
+        node.forEachEntry((name, value) -> {
+            if (!subschemas.contains(node) || !NAMING.contains(name)) {
+                copy.set(name, copy(value, pointer));
+            }
+        });
+        var target = targets.get(node);
+        if (target == null && subschemas.contains(node) && (node.has("$recursiveRef") || node.has("$dynamicRef"))) {
+            // These lead to the outermost schema with their anchor, which is nearly always the root.
+            target = root;
+        }
+        return target == null ? copy : copy.put("$ref", pointer.apply(target));
     }
 
     /** The schema that a subschema's {@code $ref} names; null if it has none. */

@@ -5,11 +5,13 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.takhin.common.schema.SchemaType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** A JSON Schema. It is of draft 7 unless {@code $schema} names another draft. */
 public final class JsonSchema implements ParsedSchema {
@@ -18,6 +20,8 @@ public final class JsonSchema implements ParsedSchema {
 
     private final String text;
     private final JsonDocument document;
+
+    private @Nullable PayloadFormat payloads;
 
     private JsonSchema(String text, JsonDocument document) {
         this.text = text;
@@ -74,6 +78,14 @@ public final class JsonSchema implements ParsedSchema {
     @Override
     public String normalized() {
         return JsonText.sorted(JsonText.read(text), Set.of()).toString();
+    }
+
+    @Override
+    public PayloadFormat payloads() {
+        if (payloads == null) {
+            payloads = new JsonPayloads(document.bundled(), document.draft());
+        }
+        return payloads;
     }
 
     List<Incompatibility> compare(JsonSchema writer) {

@@ -1,6 +1,7 @@
 package io.takhin.schema.format;
 
 import io.takhin.common.config.Limit;
+import io.takhin.common.schema.SchemaType;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,6 +68,18 @@ public sealed interface ParsedSchema permits AvroSchema, ProtobufSchema, JsonSch
 
     /** Like {@link #text}, but also the same for sources that differ in an order without a meaning. */
     String normalized();
+
+    /** The format of its keys and values. */
+    PayloadFormat payloads();
+
+    /** Indents the text of an Avro or JSON schema. Returns any other text unchanged. */
+    static String indented(SchemaType type, String text) {
+        try {
+            return type == SchemaType.PROTOBUF ? text : JsonText.indented(JsonText.read(text));
+        } catch (InvalidSchemaException e) {
+            return text;
+        }
+    }
 
     /** Why this schema can't read all data that was written with another one; empty if it can. */
     default List<Incompatibility> problemsReading(ParsedSchema writer) {

@@ -7,6 +7,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.takhin.common.schema.SchemaType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +43,8 @@ public final class ProtobufSchema implements ParsedSchema {
 
     /** The file under the name with which it was last imported. */
     private @Nullable FileDescriptor imported;
+
+    private @Nullable PayloadFormat payloads;
 
     private ProtobufSchema(FileDescriptor file) {
         this.file = file;
@@ -142,6 +145,14 @@ public final class ProtobufSchema implements ParsedSchema {
     @Override
     public String text() {
         return text;
+    }
+
+    @Override
+    public PayloadFormat payloads() {
+        if (payloads == null) {
+            payloads = new ProtobufPayloads(file);
+        }
+        return payloads;
     }
 
     /** Sorts imports by name and fields by number. Messages keep their order, because records name them by index. */

@@ -11,6 +11,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.takhin.common.schema.SchemaType;
 import io.takhin.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;

@@ -1,14 +1,15 @@
 package io.takhin.schema.format;
 
-import static io.takhin.schema.format.SchemaType.AVRO;
-import static io.takhin.schema.format.SchemaType.JSON;
-import static io.takhin.schema.format.SchemaType.PROTOBUF;
+import static io.takhin.common.schema.SchemaType.AVRO;
+import static io.takhin.common.schema.SchemaType.JSON;
+import static io.takhin.common.schema.SchemaType.PROTOBUF;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.StructProto;
+import io.takhin.common.schema.SchemaType;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;

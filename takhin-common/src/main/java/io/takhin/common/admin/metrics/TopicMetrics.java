@@ -28,4 +28,7 @@ public record TopicMetrics(
         @Doc("Bytes of batches read from the node.") long bytesOut,
 
         @Doc("Size of the segments of the partitions that the node leads, in bytes.")
-        long ledBytes) {}
+        long ledBytes,
+
+        @Doc("Records that have violated the topic's schema.validation, whether they were refused or only counted.")
+        long schemaViolations) {}

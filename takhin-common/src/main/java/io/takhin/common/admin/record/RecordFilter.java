@@ -4,8 +4,8 @@ import io.takhin.common.json.Doc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("Conditions for records. A record matches if it meets all that are present. Bytes are searched as they are"
-        + " stored, without decoding them with a schema.")
+@Doc("Conditions for records. A record matches if it meets all that are present. Keys and values are searched as"
+        + " they are stored, and also as JSON if the node can decode them with a schema.")
 public record RecordFilter(
         @Doc("The key is this text in UTF-8.") @Nullable String key,
 

@@ -8,9 +8,11 @@ import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterState;
 import io.takhin.daemon.port.MirrorAdmin;
 import io.takhin.daemon.port.RecordBatches;
+import io.takhin.daemon.port.SchemaAdmin;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import io.takhin.daemon.port.log.DecompressionLimit;
 import io.takhin.daemon.port.log.TopicConfigRules;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,6 +31,7 @@ import java.util.function.Supplier;
  * @param rules validates topic configs
  * @param decompression checks batches before they are decompressed
  * @param mirrors the mirrors; throws NO_LEADER until they have started
+ * @param schemas the built-in schema registry, empty if it is off; only called while the backend is open
  */
 public record AdminPorts(
         ClusterState state,
@@ -40,4 +43,5 @@ public record AdminPorts(
         Function<BackupFind.Request, CompletableFuture<Outcome<BackupFind.Reply>>> findInBackup,
         TopicConfigRules rules,
         DecompressionLimit decompression,
-        Supplier<MirrorAdmin> mirrors) {}
+        Supplier<MirrorAdmin> mirrors,
+        Supplier<Optional<SchemaAdmin>> schemas) {}

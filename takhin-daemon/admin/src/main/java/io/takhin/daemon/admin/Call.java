@@ -9,7 +9,6 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.security.Caller;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +30,9 @@ public record Call(long deadlineNanos, Caller caller, TopicAccess topics, Boolea
     /** How often a waiting handler checks its connection; less than an operator needs to issue the next command. */
     private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final Caller NODE = new Caller("User:node", InetAddress.getLoopbackAddress(), true);
-
     /** A call of this node itself, which ends after {@code timeout}. */
     public static Call within(Duration timeout) {
-        return new Call(System.nanoTime() + timeout.toNanos(), NODE, TopicAccess.NONE, () -> false);
+        return new Call(System.nanoTime() + timeout.toNanos(), Caller.NODE, TopicAccess.NONE, () -> false);
     }
 
     /** Returns a call with the same deadline and the given sender. */

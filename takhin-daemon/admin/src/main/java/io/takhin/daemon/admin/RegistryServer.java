@@ -19,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,12 +52,10 @@ public final class RegistryServer implements AutoCloseable {
      * Starts to listen.
      *
      * @param admin the admin listener's options, for its memory and its host names
-     * @param api throws a {@link TakhinException} while the node is starting
      * @throws IOException if the address can't be bound
      */
     public static RegistryServer start(
-            InetSocketAddress address, AdminOptions admin, AdminSecurity security, Supplier<SchemaApi> api)
-            throws IOException {
+            InetSocketAddress address, AdminOptions admin, AdminSecurity security, SchemaApi api) throws IOException {
         var usual = HttpLimits.DEFAULT;
         var limits = new HttpLimits(
                 CONNECTIONS_MAX,
@@ -84,7 +81,7 @@ public final class RegistryServer implements AutoCloseable {
             BasicLogins logins,
             AdminSecurity security,
             BytePool memory,
-            Supplier<SchemaApi> api)
+            SchemaApi api)
             implements HttpHandler {
 
         @Override
@@ -114,7 +111,6 @@ public final class RegistryServer implements AutoCloseable {
             if (loopback) {
                 guard.checkHost(exchange);
             }
-            var registry = api.get();
             var caller = logins.of(exchange);
             if (caller.principal().equals(Caller.ANONYMOUS)) {
                 security.anonymous().seen(false, caller.address(), "schema registry client");
@@ -126,7 +122,7 @@ public final class RegistryServer implements AutoCloseable {
                 if (body.length > BODY_BYTES_MAX) {
                     throw new HttpFormatException(413, "the request is larger than " + BODY_BYTES_MAX + " bytes");
                 }
-                return registry.handle(new SchemaApi.Request(
+                return api.handle(new SchemaApi.Request(
                         exchange.method(),
                         exchange.path(),
                         exchange.query(),

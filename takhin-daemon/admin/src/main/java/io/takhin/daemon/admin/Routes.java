@@ -12,6 +12,8 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.ClusterId;
 import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.mirror.MirrorMethods;
+import io.takhin.common.admin.schema.SchemaList;
+import io.takhin.common.admin.schema.SchemaMethods;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserPut;
 import io.takhin.common.security.Acl;
@@ -39,6 +41,7 @@ import io.takhin.daemon.admin.unary.TopicHandlers;
 import io.takhin.daemon.admin.unary.TopicRestoreHandlers;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterAdmin;
+import io.takhin.daemon.port.SchemaAdmin;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -307,6 +310,7 @@ final class Routes {
                 },
                 whenOpen(backend -> new AclHandlers(backend, security.provider())::authorize));
         addMirrors();
+        addSchemas();
         for (var method : AdminMethods.all()) {
             if (!byPath.containsKey(method.path())) {
                 throw new IllegalStateException("no handler for " + method.name());
@@ -348,6 +352,46 @@ final class Routes {
                 MirrorMethods.DELETE,
                 cluster(ALTER),
                 whenReady(_ -> (request, call) -> ports.mirrors().get().delete(request, call.left())));
+    }
+
+    /** The registry checks the permissions on subjects, by the same rules as for its REST API. */
+    private void addSchemas() {
+        add(
+                SchemaMethods.LIST,
+                (permits, _) -> permits.requireAnySubject(),
+                whenOpen(_ -> (request, call) -> ports.schemas()
+                        .get()
+                        .map(schemas -> schemas.list(request, call.caller()))
+                        .orElse(SchemaList.Reply.OFF)));
+        add(
+                SchemaMethods.GET,
+                (permits, _) -> permits.requireAnySubject(),
+                withSchemas(schemas -> (request, call) -> schemas.get(request, call.caller())));
+        add(
+                SchemaMethods.CHECK,
+                (permits, _) -> permits.requireAnySubject(),
+                withSchemas(schemas -> (request, call) -> schemas.check(request, call.caller())));
+        add(
+                SchemaMethods.DIFF,
+                (permits, _) -> permits.requireAnySubject(),
+                withSchemas(schemas -> (request, call) -> schemas.diff(request, call.caller())));
+        add(
+                SchemaMethods.REGISTER,
+                (permits, _) -> permits.requireAnySubject(),
+                withSchemas(schemas -> (request, call) -> schemas.register(request, call.caller())));
+        add(
+                SchemaMethods.DELETE,
+                (permits, _) -> permits.requireAnySubject(),
+                withSchemas(schemas -> (request, call) -> schemas.delete(request, call.caller())));
+        add(
+                SchemaMethods.IMPORT,
+                cluster(ALTER),
+                withSchemas(schemas -> (request, _) -> schemas.importSchemas(request)));
+    }
+
+    private <Q extends Record, R extends Record> UnaryHandler<Q, R> withSchemas(
+            Function<SchemaAdmin, UnaryHandler<Q, R>> handler) {
+        return whenOpen(_ -> handler.apply(ports.schemas().get().orElseThrow(SchemaMethods::off)));
     }
 
     /** Requires a permission on the cluster. */

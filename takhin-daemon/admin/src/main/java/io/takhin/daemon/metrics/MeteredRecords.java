@@ -1,6 +1,7 @@
 package io.takhin.daemon.metrics;
 
 import io.takhin.common.model.PartitionId;
+import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.replica.Appended;
@@ -22,6 +23,11 @@ public final class MeteredRecords implements RecordBatches {
     public MeteredRecords(Supplier<? extends RecordBatches> backend, Supplier<MetadataImage> metadata) {
         this.backend = backend;
         this.meters = new Meters(metadata);
+    }
+
+    /** Counts records that have violated the schema validation of a topic. */
+    public void violated(TopicId topic, int records) {
+        meters.topic(topic).violated(records);
     }
 
     Meters meters() {

@@ -104,6 +104,12 @@ enum Metric {
             "takhin_topic_appends_total",
             "Append requests to a partition, including refused ones.",
             "topic"),
+    TOPIC_SCHEMA_VIOLATIONS(
+            TOPICS,
+            COUNTER,
+            "takhin_topic_schema_violations_total",
+            "Records that have violated the topic's schema validation, whether they were refused or only counted.",
+            "topic"),
     TOPIC_APPEND_ERRORS(
             TOPICS,
             COUNTER,

@@ -111,6 +111,7 @@ public final class PrometheusText {
         topics(Metric.TOPIC_LEADS, metrics, TopicMetrics::leads);
         topics(Metric.TOPIC_BYTES, metrics, TopicMetrics::sizeBytes);
         topics(Metric.TOPIC_APPENDS, metrics, TopicMetrics::appends);
+        topics(Metric.TOPIC_SCHEMA_VIOLATIONS, metrics, TopicMetrics::schemaViolations);
         topics(Metric.TOPIC_APPEND_ERRORS, metrics, TopicMetrics::appendErrors);
         topics(Metric.TOPIC_RECORDS_IN, metrics, TopicMetrics::recordsIn);
         topics(Metric.TOPIC_BYTES_IN, metrics, TopicMetrics::bytesIn);

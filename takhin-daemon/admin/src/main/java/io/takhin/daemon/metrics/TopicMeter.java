@@ -14,6 +14,11 @@ final class TopicMeter {
     private final LongAdder reads = new LongAdder();
     private final LongAdder readErrors = new LongAdder();
     private final LongAdder bytesOut = new LongAdder();
+    private final LongAdder schemaViolations = new LongAdder();
+
+    void violated(int records) {
+        schemaViolations.add(records);
+    }
 
     void appended(long records, long bytes) {
         appends.increment();
@@ -50,7 +55,8 @@ final class TopicMeter {
                 reads.sum(),
                 readErrors.sum(),
                 bytesOut.sum(),
-                ledBytes);
+                ledBytes,
+                schemaViolations.sum());
     }
 
     /**

@@ -110,7 +110,8 @@ final class AdminSetup implements AutoCloseable {
                         DecompressedSize::exceeds,
                         () -> {
                             throw TakhinException.of(ErrorCode.NO_LEADER, "no mirrors");
-                        }),
+                        },
+                        Optional::empty),
                 new FakeReports(),
                 security(backend, socket.getParent()));
     }

@@ -88,7 +88,8 @@ class RecordReadHandlerTest {
                     DecompressedSize::exceeds,
                     () -> {
                         throw TakhinException.of(ErrorCode.NO_LEADER, "no mirrors");
-                    }),
+                    },
+                    Optional::empty),
             quotas);
 
     @AfterEach

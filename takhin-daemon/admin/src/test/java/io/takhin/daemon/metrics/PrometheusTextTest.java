@@ -41,8 +41,8 @@ class PrometheusTextTest {
                     31_500,
                     List.of(new Latency.Bucket(480, 3), new Latency.Bucket(5000, 3), new Latency.Bucket(20_000, 1))),
             List.of(
-                    new TopicMetrics("clicks", 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
-                    new TopicMetrics("orders", 6, 2, 123_456, 40, 1, 4000, 99_000, 17, 2, 55_000, 41_000)),
+                    new TopicMetrics("clicks", 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0),
+                    new TopicMetrics("orders", 6, 2, 123_456, 40, 1, 4000, 99_000, 17, 2, 55_000, 41_000, 0)),
             12,
             List.of(new RaftGroup(
                     "data-0",

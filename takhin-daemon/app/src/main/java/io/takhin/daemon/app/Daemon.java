@@ -34,8 +34,9 @@ import io.takhin.daemon.metrics.MetricsReader;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.NodeCondition;
+import io.takhin.daemon.port.SchemaAdmin;
 import io.takhin.daemon.port.log.OfflineReplica;
-import io.takhin.daemon.registry.NodeRegistry;
+import io.takhin.daemon.registry.SchemaGuard;
 import io.takhin.daemon.storage.config.KafkaTopicConfigRules;
 import io.takhin.daemon.storage.validate.DecompressedSize;
 import java.io.IOException;
@@ -164,7 +165,7 @@ final class Daemon implements AutoCloseable {
 
     private @Nullable RegistryListener startRegistry(AdminOptions options, AdminSecurity logins) throws IOException {
         try {
-            return RegistryListener.bind(configuration.schemaRegistry(), options, logins);
+            return RegistryListener.bind(configuration.schemaRegistry(), options, logins, records);
         } catch (RuntimeException e) {
             if (probes != null) {
                 probes.close();
@@ -173,6 +174,11 @@ final class Daemon implements AutoCloseable {
             kafka.close();
             throw e;
         }
+    }
+
+    /** The built-in schema registry; empty if it is off, and until this daemon is constructed. */
+    private Optional<SchemaAdmin> schemas() {
+        return Optional.ofNullable(registry).map(listener -> listener.registry().admin());
     }
 
     private Optional<String> probeMetrics() {
@@ -207,7 +213,8 @@ final class Daemon implements AutoCloseable {
                             backup::find,
                             rules,
                             DecompressedSize::exceeds,
-                            kafka::mirrorAdmin),
+                            kafka::mirrorAdmin,
+                            this::schemas),
                     reports,
                     logins);
             adminAddress = new HostPort(
@@ -298,7 +305,11 @@ final class Daemon implements AutoCloseable {
                     ? consensus.open(directory.path(), progress::opened)
                     : new DirectBootstrap(configuration, rules, faults, memory, this::self, backup::deletable)
                             .open(directory.path(), progress::opened);
-            var opened = backup.guard(registry == null ? unguarded : NodeRegistry.protect(unguarded), rules);
+            var opened = backup.guard(
+                    registry == null
+                            ? SchemaGuard.withoutRegistry(unguarded)
+                            : registry.registry().guard(unguarded),
+                    rules);
             backend.open(opened);
             security.requireCertificate(opened.metadata());
             security.follow(opened, kafka.listeners()::closeInvalidLogins);
@@ -314,14 +325,14 @@ final class Daemon implements AutoCloseable {
             }
             security.current(opened.metadata(), kafka.listeners()::closeInvalidLogins);
             new ClusterConfigs(configuration, kafka).follow(opened);
+            if (registry != null) {
+                registry.registry().start(opened);
+            }
             var probed = new ArrayList<>(
-                    kafka.start(opened, records, rules, directory.path().resolve("logs")));
+                    kafka.start(opened, records, rules, directory.path().resolve("logs"), schemas()));
             probed.addAll(new StorageChecks(opened, directory.path()).all());
             probe.use(probed);
             admin.servePeers();
-            if (registry != null) {
-                registry.open(opened);
-            }
             backend.serving();
             probe.start();
             reports.start();

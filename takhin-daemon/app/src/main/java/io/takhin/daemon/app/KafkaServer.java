@@ -46,6 +46,7 @@ import io.takhin.daemon.port.ClusterView;
 import io.takhin.daemon.port.MirrorAdmin;
 import io.takhin.daemon.port.ProbeCheck;
 import io.takhin.daemon.port.RecordBatches;
+import io.takhin.daemon.port.SchemaAdmin;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import io.takhin.daemon.port.log.ClientAppends;
 import io.takhin.daemon.port.log.TopicConfigRules;
@@ -250,7 +251,8 @@ final class KafkaServer implements AutoCloseable {
      * @return the checks of the client probe for the listeners and coordinators
      * @throws TakhinException with USAGE if the listener needs a certificate and the cluster issues none
      */
-    List<ProbeCheck> start(Backend backend, RecordBatches records, TopicConfigRules rules, Path logs) {
+    List<ProbeCheck> start(
+            Backend backend, RecordBatches records, TopicConfigRules rules, Path logs, Optional<SchemaAdmin> schemas) {
         var kafka = configuration.kafka();
         certificates.requireCa(backend);
         var brokerConfigs = KafkaNames.of(configuration, advertised(), furtherAdvertised(), logs);
@@ -318,7 +320,8 @@ final class KafkaServer implements AutoCloseable {
                         memory.grant(MemoryShare.MIRROR_PRODUCERS, Long.MAX_VALUE)),
                 new SourceTokens(System::nanoTime),
                 DecompressedSize::exceeds,
-                started.settler()::settle));
+                started.settler()::settle,
+                schemas));
         return checks(backend, nodes, started);
     }
 

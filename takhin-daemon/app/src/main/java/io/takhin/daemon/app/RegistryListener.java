@@ -8,35 +8,38 @@ import io.takhin.daemon.admin.AdminOptions;
 import io.takhin.daemon.admin.RegistryServer;
 import io.takhin.daemon.admin.access.AdminSecurity;
 import io.takhin.daemon.app.settings.ConfiguredAddress;
-import io.takhin.daemon.port.Backend;
-import io.takhin.daemon.port.SchemaApi;
+import io.takhin.daemon.metrics.MeteredRecords;
 import io.takhin.daemon.registry.NodeRegistry;
+import io.takhin.daemon.storage.validate.DecompressedSize;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The built-in schema registry with its listener, which answers with status 503 until {@link #open}. Thread-safe. */
+/**
+ * The built-in schema registry with its listener, which answers with status 503 until the registry has started.
+ * Thread-safe.
+ */
 final class RegistryListener implements AutoCloseable {
 
     private static final String KEY = "schemaRegistry.listen";
     private static final int DEFAULT_PORT = 8081;
     private static final String LOOPBACK = "127.0.0.1";
 
-    private final AdminSecurity security;
+    private final NodeRegistry registry;
     private final String host;
     private final RegistryServer server;
-    private volatile @Nullable NodeRegistry registry;
 
-    private RegistryListener(HostPort address, AdminOptions admin, AdminSecurity security) throws IOException {
+    private RegistryListener(HostPort address, AdminOptions admin, AdminSecurity security, NodeRegistry registry)
+            throws IOException {
         var resolved = new InetSocketAddress(address.host(), address.port());
         if (resolved.isUnresolved()) {
             throw TakhinException.of(ErrorCode.USAGE, KEY + ": unknown host " + address.host());
         }
-        this.security = security;
+        this.registry = registry;
         this.host = address.host();
-        this.server = RegistryServer.start(resolved, admin, security, this::api);
+        this.server = RegistryServer.start(resolved, admin, security, registry);
     }
 
     /**
@@ -61,21 +64,24 @@ final class RegistryListener implements AutoCloseable {
      *
      * @throws TakhinException with USAGE if the address is invalid, CONFLICT if it can't be listened on
      */
-    static @Nullable RegistryListener bind(SchemaRegistryConfig config, AdminOptions admin, AdminSecurity security) {
+    static @Nullable RegistryListener bind(
+            SchemaRegistryConfig config, AdminOptions admin, AdminSecurity security, MeteredRecords records) {
         boolean auto = config.listen().equals(SchemaRegistryConfig.AUTO);
         var wanted =
                 auto ? new HostPort(LOOPBACK, DEFAULT_PORT) : address(config).orElse(null);
         if (wanted == null) {
             return null;
         }
+        var registry =
+                new NodeRegistry(security.access(), security.audit(), DecompressedSize::exceeds, records::violated);
         try {
             try {
-                return new RegistryListener(wanted, admin, security);
+                return new RegistryListener(wanted, admin, security, registry);
             } catch (BindException e) {
                 if (!auto) {
                     throw e;
                 }
-                return new RegistryListener(new HostPort(LOOPBACK, 0), admin, security);
+                return new RegistryListener(new HostPort(LOOPBACK, 0), admin, security, registry);
             }
         } catch (IOException e) {
             throw TakhinException.of(
@@ -86,17 +92,8 @@ final class RegistryListener implements AutoCloseable {
         }
     }
 
-    /** Serves the registry from a backend that is ready. */
-    void open(Backend backend) {
-        registry = NodeRegistry.start(backend, security.access(), security.audit());
-    }
-
-    private SchemaApi api() {
-        var opened = registry;
-        if (opened == null) {
-            throw TakhinException.of(ErrorCode.NO_LEADER, "the node is starting");
-        }
-        return opened;
+    NodeRegistry registry() {
+        return registry;
     }
 
     /** The listen address, with the actual port. */
@@ -107,9 +104,6 @@ final class RegistryListener implements AutoCloseable {
     @Override
     public void close() throws IOException {
         server.close();
-        var opened = registry;
-        if (opened != null) {
-            opened.close();
-        }
+        registry.close();
     }
 }

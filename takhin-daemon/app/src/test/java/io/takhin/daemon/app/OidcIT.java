@@ -23,6 +23,7 @@ import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.harness.ProcessCluster;
+import io.takhin.daemon.harness.RegistryHttp;
 import io.takhin.testing.FakeProvider;
 import java.io.IOException;
 import java.net.Socket;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -344,5 +346,30 @@ class OidcIT {
                 loaded.stream()
                         .filter(line -> unused.stream().anyMatch(line::contains))
                         .toList());
+    }
+
+    @Test
+    void theSchemaRegistryAcceptsTokensOfTheProvider() {
+        // Given
+        try (var operator = operator(directory.resolve("data"));
+                var http = new RegistryHttp()) {
+            var acl = new Acl(
+                    "Group:shop",
+                    Acl.Permission.ALLOW,
+                    Acl.Operation.WRITE,
+                    Acl.ResourceType.SUBJECT,
+                    Acl.Pattern.LITERAL,
+                    "orders-value",
+                    Acl.ANY);
+            operator.call(SecurityMethods.ACL_ALTER, new AclAlter.Request(List.of(acl), List.of(), false), TIMEOUT);
+            ToIntFunction<String> status = token -> http.register(
+                            daemon.ready().schemaRegistry(), "orders-value", 1, "Authorization", "Bearer " + token)
+                    .status();
+
+            // Then
+            assertEquals(200, status.applyAsInt(provider.token("alice", "shop")));
+            assertEquals(403, status.applyAsInt(provider.token("bob", "other")));
+            assertEquals(401, status.applyAsInt(FakeProvider.signed("unknown", provider.claims("alice", "shop"))));
+        }
     }
 }

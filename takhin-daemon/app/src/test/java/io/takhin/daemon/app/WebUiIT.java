@@ -10,10 +10,14 @@ import io.takhin.common.admin.group.ConsumerGroupLag;
 import io.takhin.common.admin.group.ConsumerGroupList;
 import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.NodeList;
+import io.takhin.common.admin.schema.NewSchema;
+import io.takhin.common.admin.schema.SchemaMethods;
+import io.takhin.common.admin.schema.SchemaRegister;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.json.RecordShape;
+import io.takhin.common.schema.SchemaType;
 import io.takhin.daemon.browser.Chromium;
 import io.takhin.daemon.browser.Tab;
 import io.takhin.daemon.harness.ProcessCluster;
@@ -80,6 +84,8 @@ class WebUiIT {
                 new View("#/topics/" + WebUiSamples.TOPIC, "record"),
                 new View("#/groups", "transaction"),
                 new View("#/groups/" + GROUP, "member"),
+                new View("#/schemas", "subject"),
+                new View("#/schemas/orders-value", "diff"),
                 new View("#/access", "users"),
                 new View("#/backup", "no-backup"));
     }
@@ -87,7 +93,13 @@ class WebUiIT {
     @BeforeAll
     static void start() throws Exception {
         cluster = new ProcessCluster(directory, 3);
+        cluster.set("TAKHIN_SCHEMA_REGISTRY_LISTEN", "127.0.0.1:0");
         cluster.startVoters(1, 2, 3);
+        var entries = Stream.of("int", "long", "double")
+                .map(type -> new SchemaRegister.Entry(
+                        "orders-value", new NewSchema(SchemaType.AVRO, '"' + type + '"', List.of()), null, 0))
+                .toList();
+        cluster.call(1, SchemaMethods.REGISTER, new SchemaRegister.Request(entries, false));
         samples = new WebUiSamples(cluster.kafka(1));
         browser = Chromium.start(directory.resolve("chromium"));
     }
@@ -441,6 +453,21 @@ class WebUiIT {
                     assertEquals("[]", findings.toString(), view.path() + (dark ? ", dark" : ", light"));
                 }
             }
+        }
+    }
+
+    @Test
+    void showsTheDifferenceBetweenTwoVersionsOfASubject() {
+        try (var tab = open(2, "#/schemas")) {
+            tab.awaitText("tr[data-test=subject]", "orders-value");
+            tab.click("tr[data-test=subject] a");
+            tab.awaitText("[data-test=diff] .bad", "-\"long\"");
+            tab.awaitText("[data-test=forward]", "version 2 can't read all records of version 3");
+
+            tab.fill("select[name=from]", "1");
+            tab.awaitText("[data-test=diff] .bad", "-\"int\"");
+            tab.fill("select[name=to]", "2");
+            tab.awaitText("[data-test=diff] .good", "+\"long\"");
         }
     }
 }

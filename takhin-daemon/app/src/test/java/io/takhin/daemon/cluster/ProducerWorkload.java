@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.stream.Collectors;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.harness.ProcessCluster;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.FileRecords;
 
@@ -208,7 +208,8 @@ final class ProducerWorkload implements AutoCloseable {
         RaftFixture.await("a further record in each partition", timeout, () -> {
             var now = acknowledgedByPartition();
             return now.size() == NodeProcess.PARTITIONS
-                    && now.entrySet().stream().allMatch(each -> each.getValue() > before.getOrDefault(each.getKey(), 0L));
+                    && now.entrySet().stream()
+                            .allMatch(each -> each.getValue() > before.getOrDefault(each.getKey(), 0L));
         });
     }
 

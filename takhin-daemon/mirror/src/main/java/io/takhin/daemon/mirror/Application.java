@@ -67,6 +67,7 @@ record Application(
      * @param next the first offset that the application would read at the source
      * @param covered the application's offset in {@link CoveredOffsets}, null if there is none
      * @param written see {@link WrittenOffsets#offset}
+     * @param schemaProblem why its records can't be decoded here, null if they can: see {@link SchemaSamples}
      */
     record Copied(
             Committed there,
@@ -74,11 +75,18 @@ record Application(
             long end,
             long next,
             @Nullable Committed covered,
-            OptionalLong written) implements Input {
+            OptionalLong written,
+            @Nullable String schemaProblem)
+            implements Input {
+
+        /** A partition whose records have no unknown schemas. */
+        Copied(Committed there, long start, long end, long next, @Nullable Committed covered, OptionalLong written) {
+            this(there, start, end, next, covered, written, null);
+        }
 
         /** A partition as it will be once its copy is complete. */
-        static Copied complete(Committed there) {
-            return new Copied(there, 0, there.offset(), there.offset(), there, OptionalLong.empty());
+        static Copied complete(Committed there, @Nullable String schemaProblem) {
+            return new Copied(there, 0, there.offset(), there.offset(), there, OptionalLong.empty(), schemaProblem);
         }
     }
 

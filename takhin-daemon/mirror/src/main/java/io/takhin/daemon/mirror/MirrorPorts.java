@@ -11,6 +11,7 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.Futures;
 import io.takhin.daemon.port.RecordBatches;
+import io.takhin.daemon.port.SchemaAdmin;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.Committed;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.NamedPartition;
@@ -28,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -46,6 +48,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * @param offsetsRetention how long this cluster keeps an offset that is not committed again
  * @param brokerConfigs the node's settings under Kafka's names
  * @param aborts ends an open transaction that no coordinator knows
+ * @param schemas the built-in schema registry, empty if it is off
  */
 public record MirrorPorts(
         Backend backend,
@@ -57,7 +60,8 @@ public record MirrorPorts(
         MirrorMemory memory,
         SourceTokens tokens,
         DecompressionLimit decompression,
-        Aborts aborts) {
+        Aborts aborts,
+        Optional<SchemaAdmin> schemas) {
 
     /** The timeout of a request to this cluster. */
     static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -3,6 +3,7 @@ package io.takhin.daemon.mirror;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.metadata.Mirror;
 import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.replica.PartitionState;
 import io.takhin.daemon.mirror.Application.Input;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.Committed;
 import io.takhin.daemon.port.group.ConsumerGroupAdmin.NamedPartition;
@@ -34,6 +35,7 @@ record OffsetUpdate(
         Map<String, Application.Presence> presence,
         Readiness readiness,
         CopyBounds bounds,
+        SchemaSamples samples,
         Map<String, WrittenOffsets> written) {
 
     /**
@@ -63,7 +65,18 @@ record OffsetUpdate(
                         end,
                         next,
                         covered.get(partition),
-                        writtenFor(group).offset(id(there))));
+                        writtenFor(group).offset(id(there)),
+                        samples.ofCopy(
+                                        copy,
+                                        partition.partition(),
+                                        start,
+                                        Math.max(
+                                                end,
+                                                ports.backend()
+                                                        .replicatedState(id(there))
+                                                        .map(PartitionState::endOffset)
+                                                        .orElse(0L)))
+                                .orElse(null)));
             }
         }
         return inputs;

@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which offsets an application gets here, and whether it can move: it can if all its offsets are here, and have
- * stopped changing at the source. {@code check}, {@code status}, {@code sync} and {@code promote} all report this
- * decision. Pure.
+ * Decides which offsets an application gets here, and whether it can move: it can if all its offsets are here and have
+ * stopped changing at the source, and its records have known schemas. {@code check}, {@code status}, {@code sync} and
+ * {@code promote} all report this decision. Pure.
  *
  * <p>An offset never advances beyond the end of the copy, or beyond the one in {@link CoveredOffsets}. The offsets of a
  * consumer group are left alone if it has had a member here, or if somebody else has changed an offset that was written
@@ -69,6 +69,7 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
                         uncopiedInputs(app),
                         related(app, onlyHere(app)),
                         copies(app).flatMap(input -> gap(app, input)),
+                        related(app, missingSchemas(app)),
                         related(app, activity(app)))
                 .flatMap(each -> each);
         var result = report(app, findings)
@@ -95,8 +96,11 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
         var remaining = copies(app).findAny().isEmpty()
                 ? Stream.<Finding>empty()
                 : promoting.isEmpty() ? finding(State.LOCAL, reason) : related(app, activity(app));
-        var findings =
-                Stream.of(uncopiedInputs(app), copies(app).flatMap(input -> difference(app, input, reason)), remaining);
+        var findings = Stream.of(
+                uncopiedInputs(app),
+                copies(app).flatMap(input -> difference(app, input, reason)),
+                related(app, missingSchemas(app)),
+                remaining);
         return new Verdict(report(app, findings.flatMap(each -> each)), false, added);
     }
 
@@ -277,6 +281,12 @@ record Readiness(Set<String> copied, Set<String> detached, Set<String> promoting
                                             + " here, but none at the source; to follow again, delete the group here")
                             : Stream.empty();
                 });
+    }
+
+    private static Stream<Finding> missingSchemas(Application app) {
+        return copies(app)
+                .flatMap(input -> Stream.ofNullable(input.schemaProblem()))
+                .flatMap(problem -> finding(State.INCOMPLETE, problem));
     }
 
     private static Stream<Finding> activity(Application app) {

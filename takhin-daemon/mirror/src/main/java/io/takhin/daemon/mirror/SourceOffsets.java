@@ -135,6 +135,7 @@ final class SourceOffsets {
                 ports.presence(),
                 new Readiness(topics.keySet(), detached, promoting, lag),
                 new CopyBounds(ports, layout),
+                new SchemaSamples(ports),
                 written);
         inLanes(groups.values(), yields, (source, batch) -> {
             try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -5,6 +5,7 @@ import io.takhin.common.admin.mirror.MirrorSettings;
 import io.takhin.common.admin.mirror.MirrorSync;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.mirror.SourceCluster.Bound;
 import io.takhin.daemon.port.ChangeOptions;
 import io.takhin.daemon.port.NewTopic;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,6 +54,7 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
         if (matching.stream().anyMatch(topic -> topic.id().equals(Uuid.ZERO_UUID))) {
             notes.add("the source has no topic ids, so a topic that is deleted and created again may not be noticed");
         }
+        var schemaProblems = schemas(layout, topics, notes);
         SourceBrokers.compare(source, ports, notes);
         var groups = allGroups(layout, notes);
         security(notes);
@@ -65,7 +68,39 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
                         / settings.bytesPerSecond()
                         / ports.backend().cluster().nodes().size();
         return new MirrorCheck.Reply(
-                layout.clusterId(), topics, groups.size(), blocked(groups.values(), topics), seconds, notes.all());
+                layout.clusterId(),
+                topics,
+                groups.size(),
+                blocked(groups.values(), topics, schemaProblems),
+                seconds,
+                notes.all());
+    }
+
+    /** Notes what becomes of the source's schemas, and returns the topics whose records could not be decoded here. */
+    private Map<String, String> schemas(SourceLayout layout, List<MirrorCheck.Topic> topics, Notes notes)
+            throws IOException {
+        var copied = topics.stream()
+                .filter(topic -> topic.problem() == null)
+                .map(MirrorCheck.Topic::name)
+                .toList();
+        boolean served = ports.schemas().isPresent();
+        if (copied.contains(TopicNames.SCHEMAS)) {
+            notes.add("topic _schemas brings the schemas with their ids; "
+                    + (served
+                            ? "the registry here is read-only until that topic is promoted"
+                            : "to serve them, set schemaRegistry.listen on all nodes"));
+            return Map.of();
+        }
+        if (!served && layout.topics().containsKey(TopicNames.SCHEMAS)) {
+            notes.add("topic _schemas is not copied, so applications with schemas still need the source's registry");
+        }
+        var problems = new TreeMap<String, String>();
+        var samples = new SchemaSamples(ports);
+        for (var name : copied) {
+            samples.atSource(source, layout.topic(name)).ifPresent(problem -> problems.put(name, problem));
+        }
+        problems.values().forEach(notes::add);
+        return problems;
     }
 
     /** The source's consumer groups that match the settings. Throws if the list may be incomplete. */
@@ -81,7 +116,10 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
 
     /** The applications that could not move even if they were stopped and the copy was complete. */
     private List<MirrorSync.Group> blocked(
-            Collection<SourceConsumerGroups.SourceGroup> groups, List<MirrorCheck.Topic> topics) throws IOException {
+            Collection<SourceConsumerGroups.SourceGroup> groups,
+            List<MirrorCheck.Topic> topics,
+            Map<String, String> schemaProblems)
+            throws IOException {
         var blocked = new ArrayList<MirrorSync.Group>();
         var copyable =
                 topics.stream().collect(Collectors.toMap(MirrorCheck.Topic::name, topic -> topic.problem() == null));
@@ -93,7 +131,7 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
                 try {
                     var inputs = OffsetFetches.of(source, group, batched).offsets().values().stream()
                             .map(there ->
-                                    input(there, copyable.get(there.partition().topic())))
+                                    input(there, copyable.get(there.partition().topic()), schemaProblems))
                             .toList();
                     readiness
                             .decide(ports.application(group.name(), Application.Activity.STOPPED, inputs, presence))
@@ -145,10 +183,14 @@ record SourceSurvey(MirrorPorts ports, SourceCluster source, MirrorSettings sett
         }
     }
 
-    private static Application.Input input(ConsumerGroupAdmin.Committed there, @Nullable Boolean copyable) {
+    private static Application.Input input(
+            ConsumerGroupAdmin.Committed there, @Nullable Boolean copyable, Map<String, String> schemaProblems) {
         return copyable == null
                 ? new Application.Outside(there)
-                : copyable ? Application.Copied.complete(there) : new Application.Uncopied(there);
+                : copyable
+                        ? Application.Copied.complete(
+                                there, schemaProblems.get(there.partition().topic()))
+                        : new Application.Uncopied(there);
     }
 
     private MirrorCheck.Topic topic(

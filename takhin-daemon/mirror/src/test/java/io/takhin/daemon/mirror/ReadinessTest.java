@@ -175,7 +175,7 @@ class ReadinessTest {
         var app = new Application(
                 "job",
                 activity,
-                List.of(Application.Copied.complete(new Committed(INPUT, 4))),
+                List.of(Application.Copied.complete(new Committed(INPUT, 4), null)),
                 Application.Presence.NEVER,
                 Map.of());
 
@@ -211,7 +211,7 @@ class ReadinessTest {
 
         // When
         var lagging = decide.apply(new Application.Copied(there, 0, 10, 60, null, OptionalLong.empty()));
-        var copied = decide.apply(Application.Copied.complete(there));
+        var copied = decide.apply(Application.Copied.complete(there, null));
 
         // Then
         assertEquals(
@@ -239,5 +239,16 @@ class ReadinessTest {
         covered.advance(
                 new CoveredOffsets.Checkpoint(Map.of("job", at(committed)), Map.of(OUTPUT, written)),
                 ends -> Optional.of(OUTPUT).filter(_ -> copied < ends.get(OUTPUT)));
+    }
+
+    @Test
+    void anApplicationWhoseRecordsHaveUnknownSchemasIsNotReady() {
+        var input = Application.Copied.complete(new Committed(INPUT, 4), "no schema");
+        for (var presence : List.of(Application.Presence.NEVER, Application.Presence.RUNNING)) {
+            var app = new Application(
+                    "app", Application.Activity.STOPPED, List.of(input), presence, Map.of(INPUT, input.there()));
+            assertEquals(
+                    "no schema", READINESS.decide(app).result().orElseThrow().problem());
+        }
     }
 }

@@ -1,19 +1,26 @@
 package io.takhin.daemon.registry;
 
+import io.takhin.common.model.TopicId;
 import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.port.Backend;
+import io.takhin.daemon.port.SchemaAdmin;
 import io.takhin.daemon.port.SchemaApi;
 import io.takhin.daemon.port.Subscription;
+import io.takhin.daemon.port.log.DecompressionLimit;
 import io.takhin.daemon.port.security.AccessControl;
 import io.takhin.daemon.port.security.AuditTrail;
+import io.takhin.daemon.registry.admin.RegistryAdmin;
 import io.takhin.daemon.registry.core.RegistryException;
 import io.takhin.daemon.registry.rest.RestApi;
+import io.takhin.daemon.registry.validation.BatchFields;
+import io.takhin.daemon.registry.validation.SchemaChecks;
 import java.security.SecureRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,55 +41,84 @@ public final class NodeRegistry implements SchemaApi, AutoCloseable {
 
     private static final long FOLLOW_INTERVAL_MS = 1000;
 
+    private static final String STARTING = "The node is starting.";
+
     private record Parts(SchemaTopic topic, SchemaWorker worker, ReplicatedStore store, SchemaApi api) {}
 
-    private final Backend backend;
     private final AccessControl access;
     private final AuditTrail audit;
-    private final LeaderForwarding forwarding;
+    private final SchemaChecks checks;
+    private final SchemaAdmin admin;
     private final AtomicBoolean following = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Subscription metadata = () -> {};
 
+    /** Null until the start. */
+    private volatile @Nullable LeaderForwarding forwarding;
+
     // Written with the lock of this object.
     private volatile @Nullable Parts parts;
 
-    private NodeRegistry(Backend backend, AccessControl access, AuditTrail audit) {
-        this.backend = backend;
+    /**
+     * Creates a registry that is unavailable until {@link #start}.
+     *
+     * @param violations gets the number of records that violate the schema validation of a topic
+     */
+    public NodeRegistry(
+            AccessControl access,
+            AuditTrail audit,
+            DecompressionLimit decompression,
+            ObjIntConsumer<TopicId> violations) {
         this.access = access;
         this.audit = audit;
-        this.forwarding = new LeaderForwarding(backend, this::handleHere);
+        var fields = new BatchFields(decompression);
+        this.checks = new SchemaChecks(() -> parts().store, fields, violations);
+        this.admin = new RegistryAdmin(() -> parts().store, access, fields);
     }
 
-    /** Starts the registry on an open backend. */
-    public static NodeRegistry start(Backend backend, AccessControl access, AuditTrail audit) {
-        var registry = new NodeRegistry(backend, access, audit);
-        registry.forwarding.serve();
-        registry.metadata = backend.onMetadata(registry::followIfUsed);
-        registry.followIfUsed(backend.metadata());
-        return registry;
+    /** Returns a backend through which clients can neither damage {@code _schemas} nor evade a topic's validation. */
+    public Backend guard(Backend backend) {
+        return new SchemaGuard(backend, checks);
     }
 
-    /** Returns a backend through which clients can't write, trim, delete or misconfigure {@code _schemas}. */
-    public static Backend protect(Backend backend) {
-        return new ProtectedSchemas(backend);
+    /** Starts the registry on a backend that is ready. */
+    public void start(Backend backend) {
+        var started = new LeaderForwarding(backend, this::handleHere);
+        forwarding = started;
+        started.serve();
+        metadata = backend.onMetadata(this::followIfUsed);
+        followIfUsed(backend.metadata());
+    }
+
+    /** The methods of the admin RPC. */
+    public SchemaAdmin admin() {
+        return admin;
     }
 
     @Override
     public Response handle(Request request) {
-        return forwarding.handle(request);
+        var started = forwarding;
+        return started == null ? Response.error(503, 503, STARTING) : started.handle(request);
     }
 
     private Response handleHere(Request request) {
-        var known = parts;
-        return (known == null ? parts() : known).api.handle(request);
+        return parts().api.handle(request);
     }
 
-    private synchronized Parts parts() {
+    private Parts parts() {
+        var known = parts;
+        return known == null ? createParts() : known;
+    }
+
+    private synchronized Parts createParts() {
+        var started = forwarding;
+        if (started == null) {
+            throw RegistryException.Code.UNAVAILABLE.because(STARTING);
+        }
         var known = parts;
         if (known == null) {
             long memory = MemoryBudget.unsharedBytes();
-            var topic = new SchemaTopic(backend);
+            var topic = new SchemaTopic(started.backend());
             var worker = new SchemaWorker(memory / CACHE_DIVISOR);
             var store = new ReplicatedStore(topic, worker, memory / STATE_DIVISOR);
             known = new Parts(topic, worker, store, new RestApi(store, access, audit, new SecureRandom()));

@@ -1,6 +1,7 @@
 package io.takhin.daemon.registry;
 
 import io.takhin.common.config.Limit;
+import io.takhin.daemon.registry.api.RegistryStore;
 import io.takhin.daemon.registry.core.Change;
 import io.takhin.daemon.registry.core.Decision;
 import io.takhin.daemon.registry.core.ParsedSchemas;
@@ -8,7 +9,6 @@ import io.takhin.daemon.registry.core.RegistryException;
 import io.takhin.daemon.registry.core.RegistryException.Code;
 import io.takhin.daemon.registry.core.RegistryImage;
 import io.takhin.daemon.registry.core.SchemaRecord;
-import io.takhin.daemon.registry.rest.RegistryStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -137,7 +137,7 @@ final class ReplicatedStore implements RegistryStore {
     }
 
     @Override
-    public <T> Decision<T> change(Decider<T> decider) {
+    public <T> Decision<T> change(Decider<T> decider, boolean dryRun) {
         long deadline = deadline();
         lock(changing, deadline);
         // Every attempt whose offset is still free may yet be appended, so all of them are kept.
@@ -154,6 +154,10 @@ final class ReplicatedStore implements RegistryStore {
                     return decision;
                 }
                 requireRoom(known.image, decision.changes());
+                log.requireWritable();
+                if (dryRun) {
+                    return decision;
+                }
                 if (deadline - System.nanoTime() < 0) {
                     throw Code.UNAVAILABLE.because("Timed out waiting for the changes of other nodes; try again.");
                 }

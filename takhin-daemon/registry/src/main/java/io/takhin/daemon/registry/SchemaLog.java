@@ -39,6 +39,9 @@ interface SchemaLog {
     /** Reads some records from an offset before the end on. */
     Page read(long offset, long deadline);
 
+    /** Throws NOT_PERMITTED if this node knows that a mirror writes the log. Does not block. */
+    default void requireWritable() {}
+
     /** Appends all records if the log has this end, and otherwise none. */
     Result append(End end, List<SchemaRecord> records, long deadline);
 }

@@ -187,10 +187,7 @@ record SchemaTopic(Backend backend) implements SchemaLog {
         if (topic == null || !history(image).equals(end.history())) {
             return Result.NOT_SENT;
         }
-        if (topic.mirror() != null) {
-            throw Code.NOT_PERMITTED.because("The registry is read-only: "
-                    + topic.mirror().refusal(topic.name()).message());
-        }
+        requireWritable();
         adopt(deadline);
         long now = System.currentTimeMillis();
         var batch = MemoryRecords.withRecords(
@@ -214,6 +211,15 @@ record SchemaTopic(Backend backend) implements SchemaLog {
                 yield Result.OUTDATED;
             }
         };
+    }
+
+    @Override
+    public void requireWritable() {
+        var mirror = topic().map(TopicState::mirror).orElse(null);
+        if (mirror != null) {
+            throw Code.NOT_PERMITTED.because("The registry is read-only: "
+                    + mirror.refusal(TopicNames.SCHEMAS).message());
+        }
     }
 
     /** Sets the required configs of a topic that a mirror, a restore or a client has created. */

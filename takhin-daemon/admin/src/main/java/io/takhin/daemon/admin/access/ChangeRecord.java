@@ -3,6 +3,9 @@ package io.takhin.daemon.admin.access;
 import io.takhin.common.admin.cluster.ClusterRecover;
 import io.takhin.common.admin.cluster.ClusterRecoverPartition;
 import io.takhin.common.admin.group.ConsumerGroupDelete;
+import io.takhin.common.admin.schema.SchemaDelete;
+import io.takhin.common.admin.schema.SchemaImport;
+import io.takhin.common.admin.schema.SchemaRegister;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.TokenCreate;
 import io.takhin.common.admin.topic.Change;
@@ -55,6 +58,23 @@ public final class ChangeRecord {
                         deleted.groups().stream()
                                 .map(group -> new Result(group.name(), group.change(), group.error()))
                                 .toList());
+            case SchemaRegister.Reply registered ->
+                write(
+                        audit,
+                        caller,
+                        method,
+                        registered.results().stream()
+                                .map(result -> new Result(text(result), result.change(), null))
+                                .toList());
+            case SchemaDelete.Reply deleted ->
+                write(
+                        audit,
+                        caller,
+                        deleted.permanent() ? method + "-permanently" : method,
+                        deleted.versions().stream()
+                                .map(each -> "subject " + each.subject() + ": version " + each.version())
+                                .toList(),
+                        Applied.YES);
             case TokenCreate.Reply token -> write(audit, caller, method, List.of(token.user()), Applied.YES);
             case AclAlter.Reply acls ->
                 write(
@@ -72,6 +92,12 @@ public final class ChangeRecord {
                 }
             }
         }
+    }
+
+    private static String text(SchemaRegister.Result result) {
+        return (result.subject().isEmpty() ? "all subjects" : "subject " + result.subject())
+                + (result.change() == Change.CREATED ? ": version " + result.version() + ", id " + result.id() : "")
+                + (result.compatibility() == null ? "" : ": level " + result.compatibility());
     }
 
     /** Records a change whose outcome is unknown. */
@@ -107,6 +133,15 @@ public final class ChangeRecord {
         }
         if (request instanceof ClusterRecover.Request(var _, var accepted) && accepted != null) {
             return List.of("without nodes " + accepted.lostNodes());
+        }
+        if (request instanceof SchemaRegister.Request register) {
+            return register.entries().stream()
+                    .map(entry -> "subject " + entry.subject())
+                    .toList();
+        }
+        if (request instanceof SchemaImport.Request imported) {
+            return List.of(imported.versions().size() + " versions and "
+                    + imported.levels().size() + " levels");
         }
         var components = RecordShape.of(request.getClass()).components();
         if (components.isEmpty()) {

@@ -102,6 +102,18 @@ public record Permits(AccessControl access, AnonymousClients anonymous, Caller c
         }
     }
 
+    /**
+     * Refuses a request for schemas to a client that has to log in first, unless anonymous clients may use a subject.
+     */
+    public void requireAnySubject() {
+        noteAnonymous();
+        if (needsLogin()
+                && !access.allowsAny(caller, Operation.READ, ResourceType.SUBJECT)
+                && !access.allowsAny(caller, Operation.WRITE, ResourceType.SUBJECT)) {
+            throw unauthenticated();
+        }
+    }
+
     private void require(Operation operation, ResourceType type, String name) {
         noteAnonymous();
         if (access.active() && !access.allows(caller, operation, type, name)) {

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.common.schema.SchemaDecoder;
+import io.takhin.common.schema.SchemaId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
@@ -79,8 +79,8 @@ final class JsonField implements Condition {
         }
         var json = bytes.slice();
         // JSON never starts with a zero, but the prefix of a schema registry does.
-        if (json.limit() > SchemaDecoder.PREFIX_BYTES && json.get(0) == 0) {
-            json.position(SchemaDecoder.PREFIX_BYTES);
+        if (json.limit() > SchemaId.PREFIX_BYTES && json.get(0) == 0) {
+            json.position(SchemaId.PREFIX_BYTES);
         }
         try (var parser = JSON.createParser(new ByteBufferInputStream(json))) {
             return parser.nextToken() != null && finds(parser, 0);

@@ -17,7 +17,6 @@ import io.takhin.daemon.admin.ReadyCheck;
 import io.takhin.daemon.admin.Requests;
 import io.takhin.daemon.admin.access.Permits;
 import io.takhin.daemon.admin.http.HttpExchange;
-import io.takhin.daemon.admin.search.RecordMatcher;
 import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.security.Quotas;
 import java.io.IOException;
@@ -55,12 +54,12 @@ final class ConsumeHandler implements Streams.StreamHandler {
     private final Semaphore newestRecords = new Semaphore(2 * ConsumeRequest.Search.NEWEST_MAX);
 
     private final Quotas quotas;
-    private final Optional<SchemaTexts> schemas;
+    private final Decoders decoders;
 
     ConsumeHandler(AdminOptions options, AdminPorts ports, Quotas quotas) {
         this.quotas = quotas;
         this.ports = ports;
-        this.schemas = options.schemas().map(SchemaTexts::new);
+        this.decoders = new Decoders(options, ports);
         this.memory = options.memory();
         this.slots = new Semaphore(options.streamsMax());
     }
@@ -78,7 +77,8 @@ final class ConsumeHandler implements Streams.StreamHandler {
             }
         });
         var search = Optional.ofNullable(request.search());
-        var matcher = search.map(wanted -> new RecordMatcher(wanted.filter()));
+        var matcher = search.map(
+                wanted -> decoders.matcher(wanted.filter(), permits.get().caller()));
         if (!slots.tryAcquire()) {
             throw TakhinException.of(ErrorCode.OVERLOADED, "too many consume streams; try again later");
         }
@@ -104,7 +104,7 @@ final class ConsumeHandler implements Streams.StreamHandler {
                 }
                 var caller = permits.get().caller();
                 int newest = search.map(ConsumeRequest.Search::newest).orElse(0);
-                var contents = search.filter(ConsumeRequest.Search::asText).map(_ -> new Contents(schemas));
+                var contents = search.filter(ConsumeRequest.Search::asText).map(_ -> decoders.contents(caller));
                 var session = new ConsumeSession(
                         ports.backend().get(),
                         ports.records(),

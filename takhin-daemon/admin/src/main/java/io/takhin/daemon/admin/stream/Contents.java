@@ -5,7 +5,8 @@ import io.takhin.common.admin.record.RecordRead.Content;
 import io.takhin.common.admin.record.RecordRead.Form;
 import io.takhin.common.config.Limit;
 import io.takhin.common.json.RecordJson;
-import io.takhin.common.schema.SchemaDecoder;
+import io.takhin.common.schema.SchemaId;
+import io.takhin.daemon.admin.search.RecordMatcher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.record.internal.Record;
@@ -36,6 +38,9 @@ final class Contents {
     /** Larger keys and values are not parsed: only their start is shown. */
     private static final int PARSED_BYTES_MAX = 256 << 10;
 
+    /** The part of the time for a key or value that does not count as waiting. */
+    private static final long DECODING_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final Optional<SchemaTexts> schemas;
 
     /** The remaining time that this reply may wait for the schema registry. */
@@ -47,8 +52,8 @@ final class Contents {
 
     /** A record as text. */
     RecordRead.Item item(int partition, Record record) throws InterruptedException {
-        var key = of(record.key());
-        var value = of(record.value());
+        var key = of(record.key(), RecordMatcher.header(record, SchemaId.KEY_HEADER));
+        var value = of(record.value(), RecordMatcher.header(record, SchemaId.VALUE_HEADER));
         var headers = new ArrayList<RecordRead.Header>();
         int headersText = 0;
         for (var header : record.headers()) {
@@ -84,12 +89,17 @@ final class Contents {
     /** The text of a key or value; null for null. */
     @Nullable
     Content of(@Nullable ByteBuffer bytes) throws InterruptedException {
+        return of(bytes, null);
+    }
+
+    private @Nullable Content of(@Nullable ByteBuffer bytes, @Nullable ByteBuffer schemaHeader)
+            throws InterruptedException {
         if (bytes == null) {
             return null;
         }
         int size = bytes.remaining();
         if (size <= PARSED_BYTES_MAX) {
-            var decoded = decoded(bytes);
+            var decoded = decoded(bytes, schemaHeader);
             if (decoded != null) {
                 return decoded;
             }
@@ -108,24 +118,18 @@ final class Contents {
         return new Content(Form.HEX, HexFormat.of().formatHex(start), size, null, start.length < size);
     }
 
-    private @Nullable Content decoded(ByteBuffer buffer) throws InterruptedException {
-        if (schemas.isEmpty()) {
-            return null;
-        }
-        var bytes = new byte[buffer.remaining()];
-        buffer.get(buffer.position(), bytes);
-        if (!SchemaDecoder.hasPrefix(bytes, 0, bytes.length)) {
+    private @Nullable Content decoded(ByteBuffer bytes, @Nullable ByteBuffer schemaHeader) throws InterruptedException {
+        var frame = schemas.isEmpty() ? null : SchemaId.frame(bytes, schemaHeader);
+        if (frame == null) {
             return null;
         }
         long startNs = System.nanoTime();
-        var json = schemas.get().json(bytes, waitNs);
-        waitNs -= System.nanoTime() - startNs;
-        return json.filter(Contents::isJson)
-                .map(text -> content(
-                        Form.JSON,
-                        compact(text),
-                        bytes.length,
-                        ByteBuffer.wrap(bytes).getInt(1)))
+        var json = schemas.get().json(frame, waitNs);
+        // A stream that follows a topic decodes without end.
+        waitNs -= Math.max(0, System.nanoTime() - startNs - DECODING_NS);
+        int id =
+                Objects.requireNonNull(SchemaId.ofFrame(ByteBuffer.wrap(frame))).number();
+        return json.map(text -> content(Form.JSON, text, bytes.remaining(), id == 0 ? null : id))
                 .orElse(null);
     }
 

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -56,7 +55,7 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
     private final AdminPorts ports;
     private final AdminOptions options;
     private final Quotas quotas;
-    private final Optional<SchemaTexts> schemas;
+    private final Decoders decoders;
 
     // Each request has a read buffer, and may wait.
     private final Semaphore slots;
@@ -66,7 +65,7 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
         this.ports = ports;
         this.options = options;
         this.quotas = quotas;
-        this.schemas = options.schemas().map(SchemaTexts::new);
+        this.decoders = new Decoders(options, ports);
         this.slots = new Semaphore(options.streamsMax());
     }
 
@@ -113,10 +112,11 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
             if (request.key() != null && request.filter() != null) {
                 throw TakhinException.of(ErrorCode.USAGE, "specify the key in the filter");
             }
-            matcher = new RecordMatcher(
+            matcher = decoders.matcher(
                     request.key() == null
                             ? request.filter()
-                            : new RecordFilter(request.key(), null, null, null, List.of()));
+                            : new RecordFilter(request.key(), null, null, null, List.of()),
+                    call.caller());
             var topic = call.read(ports.backend().get().topic(request.topic(), call.left()));
             int partitions =
                     Math.max(request.positions().size(), request.partitions().size());
@@ -181,7 +181,7 @@ public final class RecordReadHandler implements UnaryHandler<RecordRead.Request,
             var found = new FoundRecords(
                     request.maxRecords() == 0 ? RECORDS_DEFAULT : request.maxRecords(),
                     matcher,
-                    new Contents(schemas),
+                    decoders.contents(call.caller()),
                     ports.decompression(),
                     memory);
             try (var reader = new PartitionReader(

@@ -1,15 +1,18 @@
 package io.takhin.daemon.admin.stream;
 
-import io.takhin.common.config.Limit;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.schema.SchemaDecoder;
+import io.takhin.common.schema.SchemaId;
+import io.takhin.daemon.admin.search.RecordMatcher;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -33,17 +36,12 @@ final class SchemaTexts {
 
     private static final Logger LOG = LoggerFactory.getLogger(SchemaTexts.class);
 
-    @Limit(
-            of = "Characters of a key or value that the node decodes with a schema",
-            value = "it is shown without decoding")
-    private static final int CHARS_MAX = 1_000_000;
-
     private static final int QUEUE_LENGTH = 100;
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
     private static final int FAILED_MAX = 1000;
 
-    /** The key in {@code failed} that stands for all schemas; schema ids start at 1. */
-    private static final int ALL = 0;
+    /** The key in {@code failed} that stands for all schemas. */
+    private static final SchemaId ALL = new SchemaId(0, null);
 
     private final Supplier<SchemaDecoder> decoders;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
@@ -52,13 +50,13 @@ final class SchemaTexts {
             10,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE_LENGTH),
-            Thread.ofPlatform().daemon().name("takhin-schemas").factory());
+            Thread.ofVirtual().name("takhin-decode").factory());
 
     // Used only by the decoding thread. The decoder's libraries are loaded on first use.
     private @Nullable SchemaDecoder decoder;
 
     /** When to request schemas again that the registry failed to return, by id. */
-    private final Map<Integer, Long> failed = new ConcurrentHashMap<>();
+    private final Map<SchemaId, Long> failed = new ConcurrentHashMap<>();
 
     /** Creates a decoder on first use. */
     SchemaTexts(Supplier<SchemaDecoder> decoders) {
@@ -66,9 +64,9 @@ final class SchemaTexts {
         thread.allowCoreThreadTimeOut(true);
     }
 
-    /** Decodes bytes with a prefix to JSON; empty if that is impossible, or takes longer than {@code timeoutNs}. */
+    /** Decodes a frame to JSON; empty if that is impossible, or takes longer than {@code timeoutNs}. */
     Optional<String> json(byte[] bytes, long timeoutNs) throws InterruptedException {
-        int id = ByteBuffer.wrap(bytes).getInt(1);
+        var id = Objects.requireNonNull(SchemaId.ofFrame(ByteBuffer.wrap(bytes)));
         if (timeoutNs <= 0 || isPaused(ALL) || isPaused(id)) {
             return Optional.empty();
         }
@@ -88,18 +86,19 @@ final class SchemaTexts {
         }
     }
 
-    private boolean isPaused(int id) {
+    private boolean isPaused(SchemaId id) {
         var untilNs = failed.get(id);
         return untilNs != null && System.nanoTime() - untilNs < 0;
     }
 
-    private String decode(int id, byte[] bytes) {
+    private String decode(SchemaId id, byte[] bytes) {
         try {
             var current = decoder == null ? decoders.get() : decoder;
             decoder = current;
-            return current.toJson(bytes, 0, bytes.length, CHARS_MAX);
+            return current.toJson(bytes, RecordMatcher.DECODED_CHARS_MAX);
         } catch (TakhinException e) {
-            if (e.error().code() != ErrorCode.NOT_FOUND && e.error().code() != ErrorCode.BAD_DATA) {
+            if (!Set.of(ErrorCode.NOT_FOUND, ErrorCode.BAD_DATA, ErrorCode.UNAUTHORIZED)
+                    .contains(e.error().code())) {
                 if (failed.size() >= FAILED_MAX) {
                     failed.clear();
                 }

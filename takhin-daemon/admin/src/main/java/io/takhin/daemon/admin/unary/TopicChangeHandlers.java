@@ -21,6 +21,7 @@ import io.takhin.daemon.admin.TopicSummaries;
 import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.DataGroupPlacement;
+import io.takhin.daemon.core.metadata.OwnConfig;
 import io.takhin.daemon.core.metadata.PartitionMoves;
 import io.takhin.daemon.core.metadata.PlacementMachine;
 import io.takhin.daemon.core.metadata.ReplicaTarget;
@@ -181,7 +182,7 @@ public record TopicChangeHandlers(Backend backend, TopicConfigRules rules, Quota
     static void requireKnown(TopicConfigRules rules, List<String> names) {
         var known = rules.effective(Map.of()).stream().map(ConfigEntry::name).toList();
         for (var name : names) {
-            if (!known.contains(name) && !name.equals(TopicState.PROTECTION)) {
+            if (!known.contains(name) && !OwnConfig.isOwn(name)) {
                 throw TakhinException.of(ErrorCode.USAGE, "Unknown topic config name: " + name);
             }
         }

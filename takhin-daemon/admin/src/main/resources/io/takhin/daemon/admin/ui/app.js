@@ -9,6 +9,7 @@ import { Groups } from './groups.js';
 import { Login } from './login.js';
 import { Overview } from './overview.js';
 import { forget } from './poll.js';
+import { Subject, Subjects } from './schemas.js';
 import { readOnly } from './settings.js';
 import { Topic } from './topic.js';
 import { Topics } from './topics.js';
@@ -20,6 +21,7 @@ const VIEWS = [
   { path: '', title: 'Overview', list: Overview },
   { path: 'topics', title: 'Topics', list: Topics, one: Topic },
   { path: 'groups', title: 'Consumer groups', list: Groups, one: Group },
+  { path: 'schemas', title: 'Schemas', list: Subjects, one: Subject },
   { path: 'access', title: 'Access', list: Access },
   { path: 'backup', title: 'Backup', list: Backup },
 ];

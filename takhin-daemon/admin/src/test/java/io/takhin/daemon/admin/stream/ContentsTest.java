@@ -76,7 +76,7 @@ class ContentsTest {
     @Test
     void decodesWithASchemaOnlyWhatStartsWithOne() throws InterruptedException {
         // Given
-        var contents = with((bytes, offset, length) -> "{\"id\": " + bytes[length - 1] + "}");
+        var contents = with((bytes, _) -> "{\"id\":" + bytes[bytes.length - 1] + "}");
 
         // Then
         assertEquals(new Content(Form.JSON, "{\"id\":1}", 6, 7, false), contents.of(ByteBuffer.wrap(WITH_SCHEMA)));
@@ -87,7 +87,7 @@ class ContentsTest {
     void showsBytesAsTheyAreWhileTheRegistryIsDown() throws InterruptedException {
         // Given
         var requests = new AtomicInteger();
-        var contents = with((bytes, offset, length) -> {
+        var contents = with((bytes, _) -> {
             requests.incrementAndGet();
             throw unreachable(new ConnectException("connection refused"));
         });
@@ -107,7 +107,7 @@ class ContentsTest {
     void decodesOtherSchemasAfterTheRegistryFailedToReturnOne() throws InterruptedException {
         // Given
         var requests = new AtomicInteger();
-        var contents = with((bytes, offset, length) -> {
+        var contents = with((bytes, _) -> {
             if (bytes[4] == 7) {
                 requests.incrementAndGet();
                 throw unreachable(new IOException("status 500"));
@@ -130,7 +130,7 @@ class ContentsTest {
     void waitsForASlowRegistryOnceForAReply() throws InterruptedException {
         // Given
         var answer = new CountDownLatch(1);
-        var contents = with((bytes, offset, length) -> {
+        var contents = with((bytes, _) -> {
             try {
                 assertTrue(answer.await(1, TimeUnit.MINUTES));
             } catch (InterruptedException e) {

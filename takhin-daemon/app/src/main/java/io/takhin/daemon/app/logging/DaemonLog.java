@@ -58,6 +58,7 @@ public final class DaemonLog {
             appender.addFilter(new WithoutFailedLoads());
             // These log an error for each lock of a former leader, and for each request about a missing share group.
             context.getLogger("kafka.server.share.SharePartition").setLevel(Level.OFF);
+            context.getLogger("com.networknt").setLevel(Level.OFF); // reports clients' schemas and records
             context.getLogger("org.apache.kafka.coordinator.share.ShareCoordinatorShard")
                     .setLevel(Level.OFF);
         }

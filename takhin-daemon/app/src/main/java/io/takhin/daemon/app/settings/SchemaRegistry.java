@@ -3,8 +3,8 @@ package io.takhin.daemon.app.settings;
 import io.takhin.common.config.WebUiConfig;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.schema.SchemaCodecs;
 import io.takhin.common.schema.SchemaDecoder;
-import io.takhin.common.schema.SchemaDecoders;
 import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +29,10 @@ public final class SchemaRegistry {
         }
         var address = address(ui.schemaRegistry());
         var login = login(ui.schemaRegistryLoginFile());
-        return Optional.of(() -> SchemaDecoders.load().of(address, login));
+        return Optional.of(() -> {
+            var codecs = SchemaCodecs.load();
+            return codecs.decoder(codecs.remote(address, login));
+        });
     }
 
     private static URI address(String text) {

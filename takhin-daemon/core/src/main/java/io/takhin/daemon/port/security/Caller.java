@@ -17,6 +17,9 @@ public record Caller(String principal, InetAddress address, boolean superuser, S
     /** The principal of callers without a login. */
     public static final String ANONYMOUS = Acl.USER + "ANONYMOUS";
 
+    /** This node itself. */
+    public static final Caller NODE = new Caller("User:node", InetAddress.getLoopbackAddress(), true);
+
     /** A sender without groups. */
     public Caller(String principal, InetAddress address, boolean superuser) {
         this(principal, address, superuser, Set.of());

@@ -1,7 +1,7 @@
 package io.takhin.daemon.kafka.config;
 
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.metadata.OwnConfig;
 import io.takhin.daemon.kafka.api.Callers;
 import io.takhin.daemon.kafka.api.KafkaErrors;
 import io.takhin.daemon.kafka.api.Reply;
@@ -77,7 +77,7 @@ public record AlterConfigsHandlers(ConfigResources resources) {
                 .filter(config -> config.source() != ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG
                         || !config.name().startsWith("log."))
                 .map(DescribedConfig::name)
-                .filter(name -> !set.containsKey(name) && !name.equals(TopicState.PROTECTION))
+                .filter(name -> !set.containsKey(name) && !OwnConfig.isOwn(name))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.takhin.daemon.registry.core;
 
+import io.takhin.common.schema.Compatibility;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,9 +8,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param normalize whether schemas are normalized even if the request does not ask for it
  */
-public record Config(@Nullable Level level, @Nullable Boolean normalize) {
+public record Config(
+        @Nullable Compatibility level, @Nullable Boolean normalize) {
 
-    static final Config DEFAULT = new Config(Level.BACKWARD, null);
+    static final Config DEFAULT = new Config(Compatibility.BACKWARD, null);
     static final Config EMPTY = new Config(null, null);
 
     Config orElse(Config other) {

@@ -61,6 +61,29 @@ public record Deletions(RegistryImage image) {
         return new Decision<>(changes, version.key().number());
     }
 
+    /** Deletes versions of any subjects at once, permanently even without a soft deletion before. */
+    public Decision<Boolean> versions(List<Version> versions, boolean permanent) {
+        requireUnreferenced(versions, permanent);
+        var changes = new ArrayList<Change>(
+                permanent
+                        ? removal(versions)
+                        : versions.stream()
+                                .map(version -> new Change.PutVersion(version.softDeleted()))
+                                .toList());
+        var after = image.with(changes);
+        for (var subject : versions.stream()
+                .map(version -> version.key().subject())
+                .distinct()
+                .toList()) {
+            image.requireWritable(subject);
+            if (after.versions(subject, false).isEmpty()
+                    && !image.versions(subject, false).isEmpty()) {
+                changes.addAll(withoutSettings(subject));
+            }
+        }
+        return new Decision<>(changes, !changes.isEmpty());
+    }
+
     /** A soft-deleted referrer prevents a permanent deletion, because its id must keep its meaning. */
     private void requireUnreferenced(List<Version> versions, boolean permanent) {
         var keys = keys(versions);

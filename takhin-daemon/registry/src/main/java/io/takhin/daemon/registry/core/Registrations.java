@@ -1,11 +1,11 @@
 package io.takhin.daemon.registry.core;
 
+import io.takhin.common.schema.Compatibility;
+import io.takhin.common.schema.SchemaType;
 import io.takhin.daemon.registry.core.RegistryException.Code;
 import io.takhin.schema.format.ParsedSchema;
-import io.takhin.schema.format.SchemaType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -49,6 +49,16 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
                 .orElseThrow(() -> Code.SCHEMA_NOT_FOUND.because("Schema not found"));
     }
 
+    /** Parses a schema, whose references may name the latest versions. */
+    public ParsedSchema parse(Request request) {
+        return candidate(request, false).parsed;
+    }
+
+    /** The version of a subject that has a schema, unless it is deleted. */
+    public Optional<Version> registered(Request request) {
+        return match(candidate(request, false), image.versions(request.subject, false));
+    }
+
     /** Why a schema could not be registered in its subject; empty if it is compatible. */
     public List<String> problems(Request request) {
         return problems(request.subject, candidate(request, false).parsed, earlier(request.subject));
@@ -90,7 +100,7 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
         if (!problems.isEmpty()) {
             throw Code.INCOMPATIBLE.because(
                     "Schema being registered is incompatible with an earlier schema for subject \""
-                            + request.subject + "\", whose level is " + level(request.subject) + ": "
+                            + request.subject + "\", whose level is " + image.level(request.subject) + ": "
                             + String.join("; ", problems));
         }
         var changes = new ArrayList<Change>();
@@ -230,20 +240,16 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
         }
     }
 
-    private Level level(String subject) {
-        return Objects.requireNonNull(image.config(subject).level());
-    }
-
     private List<Version> earlier(String subject) {
         var versions = image.versions(subject, false);
-        return versions.isEmpty() || level(subject).isTransitive() ? versions : List.of(versions.getLast());
+        return versions.isEmpty() || image.level(subject).isTransitive() ? versions : List.of(versions.getLast());
     }
 
     /** The problems with the latest of the given versions that has any. */
     private List<String> problems(String subject, ParsedSchema schema, List<Version> versions) {
-        var level = level(subject);
+        var level = image.level(subject);
         var messages = new ArrayList<String>();
-        for (var version : level == Level.NONE ? List.<Version>of() : versions.reversed()) {
+        for (var version : level == Compatibility.NONE ? List.<Version>of() : versions.reversed()) {
             var name = "version " + version.key().number();
             var old = parsed(version).orElse(null);
             if (old == null) {

@@ -1,7 +1,10 @@
 package io.takhin.daemon.registry.core;
 
+import io.takhin.common.schema.Compatibility;
+import io.takhin.common.schema.SchemaId;
 import io.takhin.daemon.registry.core.RegistryException.Code;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -187,6 +190,30 @@ public final class RegistryImage {
     /** The id of the schema with a GUID. */
     public Optional<Integer> idOf(String guid) {
         return Optional.ofNullable(guids.get(guid));
+    }
+
+    /** The id of the schema that a record names; empty if there is no such schema. */
+    public Optional<Integer> idOf(SchemaId id) {
+        return id.guid() == null
+                ? Optional.of(id.number()).filter(uses::containsKey)
+                : idOf(id.guid().toString());
+    }
+
+    /** The version of a subject with an id, preferably one that is not soft-deleted. */
+    public Optional<Version> use(int id, String subject) {
+        Version found = null;
+        var keys = uses.getOrDefault(id, TreePSet.empty());
+        for (var key = keys.higher(new VersionId(subject, 0));
+                key != null && key.subject().equals(subject) && (found == null || found.deleted());
+                key = keys.higher(key)) {
+            found = find(key).orElse(null);
+        }
+        return Optional.ofNullable(found);
+    }
+
+    /** The compatibility level that applies to a subject. */
+    public Compatibility level(String subject) {
+        return Objects.requireNonNull(config(subject).level());
     }
 
     /** The settings that a subject has itself. */

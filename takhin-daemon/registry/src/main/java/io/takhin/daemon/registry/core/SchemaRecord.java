@@ -2,6 +2,7 @@ package io.takhin.daemon.registry.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.takhin.common.schema.Compatibility;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +120,7 @@ public record SchemaRecord(String key, @Nullable String value) {
 
     private static Config config(JsonNode json) {
         return new Config(
-                SchemaJson.constant(Level.values(), json.path("compatibilityLevel"))
+                SchemaJson.constant(Compatibility.values(), json.path("compatibilityLevel"))
                         .orElse(null),
                 json.path("normalize").isBoolean() ? json.get("normalize").asBoolean() : null);
     }

@@ -1,6 +1,6 @@
 package io.takhin.daemon.registry.core;
 
-import io.takhin.schema.format.SchemaType;
+import io.takhin.common.schema.SchemaType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -3,11 +3,13 @@ package io.takhin.daemon.registry.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import io.takhin.common.error.Applied;
+import io.takhin.common.schema.Compatibility;
 import io.takhin.common.security.Acl.Operation;
 import io.takhin.daemon.port.security.AuditTrail;
+import io.takhin.daemon.registry.api.RegistryStore;
+import io.takhin.daemon.registry.api.Subjects;
 import io.takhin.daemon.registry.core.Config;
 import io.takhin.daemon.registry.core.Deletions;
-import io.takhin.daemon.registry.core.Level;
 import io.takhin.daemon.registry.core.Mode;
 import io.takhin.daemon.registry.core.Registrations;
 import io.takhin.daemon.registry.core.RegistryException;
@@ -28,10 +30,10 @@ record Changes(RegistryStore store, AuditTrail audit, RandomGenerator random) {
             "alias", "compatibilityGroup", "defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet");
 
     JsonNode register(Call call) {
-        call.require(Operation.WRITE, named(call));
+        call.permissions().require(Operation.WRITE, named(call));
         var request = Reads.schemaOf(call);
         if (request.source().ruleSet() != null) {
-            throw Call.unsupported("rules");
+            throw Subjects.unsupported("rules");
         }
         var version = change(
                 call,
@@ -53,7 +55,7 @@ record Changes(RegistryStore store, AuditTrail audit, RandomGenerator random) {
     }
 
     JsonNode deleteSubject(Call call) {
-        var subject = call.require(Operation.DELETE, named(call));
+        var subject = call.permissions().require(Operation.DELETE, named(call));
         boolean permanent = call.flag("permanent");
         var versions = change(
                 call,
@@ -64,7 +66,7 @@ record Changes(RegistryStore store, AuditTrail audit, RandomGenerator random) {
     }
 
     JsonNode deleteVersion(Call call) {
-        call.require(Operation.DELETE, named(call));
+        call.permissions().require(Operation.DELETE, named(call));
         var key = call.version();
         boolean permanent = call.flag("permanent");
         return IntNode.valueOf(change(
@@ -75,7 +77,7 @@ record Changes(RegistryStore store, AuditTrail audit, RandomGenerator random) {
     }
 
     JsonNode setConfig(Call call) {
-        var subject = call.require(Operation.ALTER_CONFIGS, call.subject());
+        var subject = call.permissions().require(Operation.ALTER_CONFIGS, call.subject());
         var config = config(call.body());
         var set = change(
                 call,
@@ -88,30 +90,30 @@ record Changes(RegistryStore store, AuditTrail audit, RandomGenerator random) {
     private static Config config(JsonNode body) {
         for (var name : UNSUPPORTED_CONFIGS) {
             if (!body.path(name).asText("").isEmpty() || SchemaJson.opaque(body.path(name)) != null) {
-                throw Call.unsupported("the config " + name);
+                throw Subjects.unsupported("the config " + name);
             }
         }
         var normalize =
                 body.path("normalize").isBoolean() ? body.get("normalize").asBoolean() : null;
         // Some clients send the name that they got from a GET.
         var name = body.path(body.hasNonNull("compatibility") ? "compatibility" : "compatibilityLevel");
-        var level = SchemaJson.constant(Level.values(), name);
+        var level = SchemaJson.constant(Compatibility.values(), name);
         if (level.isEmpty() && (name.isTextual() || normalize == null)) {
             throw Code.INVALID_LEVEL.because(
-                    "Invalid compatibility level. Valid values are " + Arrays.toString(Level.values()));
+                    "Invalid compatibility level. Valid values are " + Arrays.toString(Compatibility.values()));
         }
         return new Config(level.orElse(null), normalize);
     }
 
     JsonNode deleteConfig(Call call) {
-        var subject = call.require(Operation.ALTER_CONFIGS, call.subject());
+        var subject = call.permissions().require(Operation.ALTER_CONFIGS, call.subject());
         var before =
                 change(call, "schema.delete-config", (image, _) -> new Settings(image).deleteConfig(subject), _ -> "");
         return SchemaJson.of(before, "compatibilityLevel");
     }
 
     JsonNode setMode(Call call) {
-        var subject = call.require(Operation.ALTER_CONFIGS, call.subject());
+        var subject = call.permissions().require(Operation.ALTER_CONFIGS, call.subject());
         var mode = SchemaJson.constant(Mode.values(), call.body().path("mode"))
                 .orElseThrow(() ->
                         Code.INVALID_MODE.because("Invalid mode. Valid values are " + Arrays.toString(Mode.values())));
@@ -121,7 +123,7 @@ record Changes(RegistryStore store, AuditTrail audit, RandomGenerator random) {
     }
 
     JsonNode deleteMode(Call call) {
-        var subject = call.require(Operation.ALTER_CONFIGS, call.subject());
+        var subject = call.permissions().require(Operation.ALTER_CONFIGS, call.subject());
         return json(change(call, "schema.delete-mode", (image, _) -> new Settings(image).deleteMode(subject), _ -> ""));
     }
 

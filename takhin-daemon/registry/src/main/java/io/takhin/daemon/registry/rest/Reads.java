@@ -6,13 +6,15 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.takhin.common.config.Limit;
+import io.takhin.common.schema.SchemaType;
+import io.takhin.daemon.registry.api.RegistryStore;
+import io.takhin.daemon.registry.api.Subjects;
 import io.takhin.daemon.registry.core.Registrations;
 import io.takhin.daemon.registry.core.RegistryException.Code;
 import io.takhin.daemon.registry.core.RegistryImage;
 import io.takhin.daemon.registry.core.SchemaJson;
 import io.takhin.daemon.registry.core.Version;
 import io.takhin.schema.format.ProtobufSchema;
-import io.takhin.schema.format.SchemaType;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -34,7 +36,8 @@ record Reads(RegistryStore store) {
         var body = call.body();
         var source = SchemaJson.source(body);
         source.references()
-                .forEach(reference -> call.readable(reference.target().subject()));
+                .forEach(reference ->
+                        call.permissions().readable(reference.target().subject()));
         return new Registrations.Request(
                 call.subject(),
                 source,
@@ -45,7 +48,7 @@ record Reads(RegistryStore store) {
 
     /** The schema of an id never changes, so only an id that this node does not know needs the current state. */
     private RegistryImage imageWith(Call call, int id) {
-        call.requireLogin();
+        call.permissions().requireLogin();
         return store.recent()
                 .filter(image -> image.uses(id).findAny().isPresent())
                 .orElseGet(store::current);
@@ -57,17 +60,10 @@ record Reads(RegistryStore store) {
 
     /** A version with an id, from a subject that the sender may read. */
     private static Version holder(Call call, RegistryImage image, int id) {
-        return image.uses(id)
-                .filter(use -> call.shows(use.key().subject()))
-                .findFirst()
-                .orElseGet(() -> {
-                    var first = image.uses(id)
-                            .findFirst()
-                            .orElseThrow(() -> Code.SCHEMA_NOT_FOUND.because(
-                                    "Schema " + call.arguments().getFirst() + " not found"));
-                    call.readable(first.key().subject());
-                    return first;
-                });
+        return call.permissions()
+                .holder(image, id)
+                .orElseThrow(() -> Code.SCHEMA_NOT_FOUND.because(
+                        "Schema " + call.arguments().getFirst() + " not found"));
     }
 
     JsonNode byId(Call call) {
@@ -79,7 +75,7 @@ record Reads(RegistryStore store) {
     }
 
     JsonNode byGuid(Call call) {
-        call.requireLogin();
+        call.permissions().requireLogin();
         var guid = call.arguments().getFirst().toLowerCase(Locale.ROOT);
         var image =
                 store.recent().filter(recent -> recent.idOf(guid).isPresent()).orElseGet(store::current);
@@ -104,7 +100,7 @@ record Reads(RegistryStore store) {
     }
 
     private RegistryImage current(Call call) {
-        call.requireLogin();
+        call.permissions().requireLogin();
         return store.current();
     }
 
@@ -112,7 +108,8 @@ record Reads(RegistryStore store) {
         var image = current(call);
         int id = holder(call, image, id(call)).id();
         return image.uses(id)
-                .filter(use -> call.shows(use.key().subject()) && (call.flag("deleted") || !use.deleted()));
+                .filter(use ->
+                        call.permissions().shows(use.key().subject()) && (call.flag("deleted") || !use.deleted()));
     }
 
     JsonNode subjectsById(Call call) {
@@ -128,8 +125,9 @@ record Reads(RegistryStore store) {
     }
 
     private static Stream<String> names(Call call, RegistryImage image) {
-        var prefix = Call.withoutContext(call.parameter("subjectPrefix"));
-        return image.subjects().stream().filter(name -> name.startsWith(prefix) && call.shows(name));
+        var prefix = Subjects.withoutContext(call.parameter("subjectPrefix"));
+        return image.subjects().stream()
+                .filter(name -> name.startsWith(prefix) && call.permissions().shows(name));
     }
 
     JsonNode subjects(Call call) {
@@ -164,7 +162,7 @@ record Reads(RegistryStore store) {
     }
 
     JsonNode versions(Call call) {
-        var subject = call.readable(call.subject());
+        var subject = call.permissions().readable(call.subject());
         boolean deletedOnly = call.flag("deletedOnly");
         var versions = store.current().existing(subject, deletedOnly || call.flag("deleted")).stream()
                 .filter(version -> version.deleted() || !deletedOnly);
@@ -173,7 +171,7 @@ record Reads(RegistryStore store) {
     }
 
     private RegistryImage imageFor(Call call) {
-        call.readable(call.subject());
+        call.permissions().readable(call.subject());
         return store.current();
     }
 

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.takhin.daemon.port.SchemaApi;
 import io.takhin.daemon.port.security.AccessControl;
 import io.takhin.daemon.port.security.AuditTrail;
+import io.takhin.daemon.registry.api.RegistryStore;
+import io.takhin.daemon.registry.api.Subjects;
 import io.takhin.daemon.registry.core.RegistryException;
 import io.takhin.daemon.registry.core.RegistryException.Code;
 import io.takhin.daemon.registry.core.SchemaJson;
@@ -125,7 +127,7 @@ public final class RestApi implements SchemaApi {
             throw Code.METHOD_NOT_ALLOWED.because("HTTP 405 Method Not Allowed");
         }
         if (!path.isEmpty() && List.of("contexts", "exporters", "dek-registry").contains(path.getFirst())) {
-            throw Call.unsupported("contexts, exporters or keys for encryption");
+            throw Subjects.unsupported("contexts, exporters or keys for encryption");
         }
         // New clients continue only after exactly this answer to a request for associations.
         throw Code.UNKNOWN_PATH.because("HTTP 404 Not Found");

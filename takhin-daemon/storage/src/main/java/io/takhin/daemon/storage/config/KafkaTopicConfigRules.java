@@ -3,7 +3,7 @@ package io.takhin.daemon.storage.config;
 import io.takhin.common.config.Limit;
 import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.daemon.core.metadata.ClusterControl;
-import io.takhin.daemon.core.metadata.TopicState;
+import io.takhin.daemon.core.metadata.OwnConfig;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.lang.ref.WeakReference;
 import java.util.Collections;
@@ -189,10 +189,12 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
 
     private static Optional<String> problem(Map<String, String> all, Defaults defaults) {
         var configs = new HashMap<>(all);
-        var protection = configs.remove(TopicState.PROTECTION);
-        if (protection != null && !Set.of("true", "false").contains(protection)) {
-            return Optional.of("Invalid value " + protection + " for configuration " + TopicState.PROTECTION
-                    + ": Expected true or false");
+        for (var own : OwnConfig.ALL) {
+            var value = configs.remove(own.name());
+            if (value != null && !own.values().contains(value)) {
+                return Optional.of("Invalid value " + value + " for configuration " + own.name() + ": Expected "
+                        + String.join(" or ", own.values()));
+            }
         }
         try {
             // Without any default, Kafka would skip the rules for tiered storage.
@@ -227,13 +229,13 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
                         LogConfig.configKeys().values().stream()
                                 .filter(key -> !key.internalConfig)
                                 .map(key -> entry(key, configs, values)),
-                        Stream.ofNullable(configs.get(TopicState.PROTECTION))
-                                .map(value -> new ConfigEntry(
-                                        TopicState.PROTECTION,
-                                        value,
+                        OwnConfig.ALL.stream()
+                                .filter(own -> configs.containsKey(own.name()))
+                                .map(own -> new ConfigEntry(
+                                        own.name(),
+                                        configs.getOrDefault(own.name(), ""),
                                         ConfigEntry.Source.TOPIC,
-                                        "Whether requests to delete the topic or its records are refused."
-                                                + " Retention and compaction still apply.")))
+                                        own.documentation())))
                 .sorted(Comparator.comparing(ConfigEntry::name))
                 .toList();
         now.lastEffective.set(new Effective(Map.copyOf(configs), entries));
