@@ -17,6 +17,7 @@ import io.takhin.common.admin.mirror.MirrorStatus;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.config.DataSize;
 import io.takhin.common.config.HostPort;
+import io.takhin.common.model.TopicNames;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -29,8 +30,12 @@ final class MirrorOptions {
     /**
      * The hint for a source topic that matches the mirror, but whose name is taken by another topic in this cluster.
      */
-    static final String CONFLICT_HINT =
-            "delete the topic that has the name here, or exclude it with: takhin mirror alter --topics";
+    static String conflictHint(List<String> conflicts) {
+        return conflicts.equals(List.of(TopicNames.SCHEMAS))
+                ? "this cluster has schemas of its own: exclude _schemas with takhin mirror alter --topics, and use"
+                        + " takhin schema import"
+                : "delete the topic that has the name here, or exclude it with: takhin mirror alter --topics";
+    }
 
     static final Argument<String> MIRROR = Argument.one("MIRROR", "the mirror's name", Completes.MIRROR, Values::text);
     static final Option<List<String>> FROM = Option.required(

@@ -60,7 +60,7 @@ public record MirrorStatusCommand(Clients clients) implements Command {
                 throw error.withHint(
                         "delete a stopped topic here to copy it again, or keep it with: takhin mirror promote --force");
             }
-            throw mirror.conflicts().isEmpty() ? error : error.withHint(MirrorOptions.CONFLICT_HINT);
+            throw mirror.conflicts().isEmpty() ? error : error.withHint(MirrorOptions.conflictHint(mirror.conflicts()));
         }
         if (mirror.topics().isEmpty() && mirror.promoted().isEmpty()) {
             throw TakhinException.of(

@@ -119,7 +119,7 @@ public record MirrorVerifyCommand(Clients clients) implements Command {
             throw TakhinException.of(
                             ErrorCode.CONDITION_FALSE,
                             "not copied, because another topic has the name here: " + String.join(", ", conflicts))
-                    .withHint(MirrorOptions.CONFLICT_HINT);
+                    .withHint(MirrorOptions.conflictHint(conflicts));
         }
         for (var topic : mirror.topics()) {
             if (topic.state() != MirrorStatus.State.CURRENT && topics.contains(topic.name())) {

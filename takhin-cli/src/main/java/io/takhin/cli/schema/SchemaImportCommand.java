@@ -22,6 +22,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.schema.Compatibility;
+import io.takhin.common.schema.SchemaId;
 import io.takhin.common.schema.SchemaSource;
 import io.takhin.common.schema.SchemaVersion;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -78,6 +80,9 @@ public record SchemaImportCommand(Clients clients) implements Command {
             var _ = client.call(SchemaMethods.IMPORT, new SchemaImport.Request(List.of(), Map.of(), 0, true), timeout);
             var skipped = new ArrayList<String>();
             var parts = read(Registries.remote(invocation, invocation.get(URL)), skipped);
+            warnOfUnusable(
+                    invocation,
+                    parts.stream().flatMap(part -> part.versions().stream()).toList());
             var replies = parts.stream()
                     .map(part -> client.call(SchemaMethods.IMPORT, part, timeout))
                     .toList();
@@ -133,6 +138,48 @@ public record SchemaImportCommand(Clients clients) implements Command {
                         0,
                         true)));
         return parts;
+    }
+
+    private static void warnOfUnusable(Invocation invocation, List<SchemaVersion> versions) {
+        var codecs = Registries.codecs();
+        var known = new Known(versions.stream()
+                .collect(Collectors.toMap(
+                        each -> each.version() + " " + each.subject(), Function.identity(), (first, _) -> first)));
+        for (var version : versions) {
+            var name = "version " + version.version() + " of subject " + version.subject();
+            codecs.problem(known, version)
+                    .ifPresent(problem -> invocation.warn(name
+                            + " is kept for clients, but takhin can neither decode with it nor compare later versions"
+                            + " with it: "
+                            + problem));
+            if (version.ruleSet() != null && version.ruleSet().contains("\"name\"")) {
+                invocation.warn(name
+                        + " has rules; they are kept for clients, but this registry has no keys for"
+                        + " encryption, and accepts no later version");
+            }
+        }
+    }
+
+    /** The versions that were read, by number and subject. */
+    private record Known(Map<String, SchemaVersion> versions) implements SchemaSource {
+
+        @Override
+        public SchemaVersion schema(SchemaId id) {
+            return versions.values().stream()
+                    .filter(version -> version.id() == id.number())
+                    .findFirst()
+                    .orElseThrow(() -> missing(id.text()));
+        }
+
+        @Override
+        public SchemaVersion version(String subject, int number) {
+            return Optional.ofNullable(versions.get(number + " " + subject))
+                    .orElseThrow(() -> missing("version " + number + " of subject " + subject));
+        }
+
+        private static TakhinException missing(String what) {
+            return TakhinException.of(ErrorCode.NOT_FOUND, what + " is not imported");
+        }
     }
 
     private static List<SchemaImport.Reply> send(

@@ -12,10 +12,14 @@ import io.takhin.cli.command.Option;
 import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.output.View;
+import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.ChangeReport;
+import io.takhin.common.admin.client.AdminClient;
 import io.takhin.common.admin.topic.TopicDefinition;
+import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.common.backup.BackupInput;
 import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.json.Doc;
 import io.takhin.common.model.TopicNames;
 import java.io.IOException;
@@ -112,6 +116,13 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             var exact = target.exact();
             warnOfOmissions(source, point, saved, name);
 
+            point.metadata()
+                    .topic(TopicNames.SCHEMAS)
+                    .filter(schemas -> !schemas.equals(saved) && !hasTopic(invocation, client, schemas))
+                    .ifPresent(_ ->
+                            source.warn("the backup has another schema registry than this cluster: if the records have"
+                                    + " schema ids, these may mean other schemas here, or none; takhin schema"
+                                    + " import --dry-run URL compares the two registries"));
             var read = new VerifiedTopic(saved);
             var topics = Stream.of(
                             point.metadata().topic(TopicNames.TRANSACTION_STATE).stream()
@@ -146,6 +157,20 @@ public record BackupRestoreTopicCommand(Clients clients) implements Command {
             invocation.print(
                     VIEW,
                     new Result(invocation.get(DRY_RUN), name, point.key().timeMs(), records, read.bytes(), missing));
+        }
+    }
+
+    /** Whether the cluster is known to have the same topic, not only one of its name. */
+    private static boolean hasTopic(Invocation invocation, AdminClient client, TopicDefinition topic) {
+        try {
+            return client.call(
+                            AdminMethods.TOPIC_DESCRIBE,
+                            new TopicDescribe.Request(topic.name()),
+                            invocation.globals().timeoutOrDefault())
+                    .id()
+                    .equals(topic.id());
+        } catch (TakhinException e) {
+            return false;
         }
     }
 

@@ -77,6 +77,10 @@ record NewOffsetsRestore(
             // After an error, the topic has to be deleted, so it must not be protected yet.
             temporary.put(PROTECTION, "false");
         }
+        // Records may be older than the validation, and their schemas may have been deleted since.
+        configs.keySet().stream()
+                .filter(config -> config.matches("schema\\.validation\\.(key|value)"))
+                .forEach(config -> temporary.put(config, "none"));
         return temporary;
     }
 

@@ -95,7 +95,8 @@ class SchemaRestoreIT {
             // When
             withRegistry(1);
             CliNodes.startUnhealthy(daemons, 1, directory.resolve("node-1"));
-            run("recover", "--lost", "2,3", "--yes");
+            var root = CliNodes.root(directory.resolve("node-1")).withRealTimeouts();
+            assertEquals(ExitCode.OK, root.run("recover", "--lost", "2,3", "--yes"), root::err);
             daemons.await(
                     "a registration after the recovery",
                     () -> http.register(addresses.getFirst(), "orders-value", 3).status() == 200);

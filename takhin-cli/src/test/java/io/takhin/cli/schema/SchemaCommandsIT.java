@@ -133,6 +133,25 @@ class SchemaCommandsIT {
     }
 
     @Test
+    void restoresAValidatedTopicAndWarnsOfAnotherRegistry() throws IOException {
+        run("schema register saved-value " + order(ID));
+        run("topic create saved -c schema.validation.value=id");
+        input = "{'id':1}\n";
+        run("produce saved --encode");
+        var backup = directory.resolve("backup.zip");
+        run("backup create " + backup);
+
+        assertHas("restored 1 record", run("backup restore-topic " + backup + " saved --as copy"));
+        assertFalse(errors.contains("another schema registry"), errors);
+        assertHas("schema.validation.value  id", run("topic describe copy"));
+        try (var other = CliNodes.startDev(Files.createDirectory(directory.resolve("staging")), Map.of())) {
+            node = other;
+            run("backup restore-topic " + backup + " saved");
+            assertHas("another schema registry", errors);
+        }
+    }
+
+    @Test
     void namesTheRecordThatCannotBeDecoded() {
         input = "\0\0\1\0\0x\n";
         run("produce lost");

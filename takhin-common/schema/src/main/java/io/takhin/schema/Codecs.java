@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The service of this module. */
@@ -57,6 +58,16 @@ public final class Codecs implements SchemaCodecs {
         } catch (IllegalArgumentException e) {
             throw TakhinException.of(
                     ErrorCode.USAGE, "can't encode with subject " + version.subject() + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Optional<String> problem(SchemaSource source, SchemaVersion version) {
+        try {
+            var _ = parse(source, version, new HashMap<>(), 0);
+            return Optional.empty();
+        } catch (InvalidSchemaException | TakhinException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 

@@ -3,6 +3,7 @@ package io.takhin.common.schema;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.net.URI;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ public interface SchemaCodecs {
 
     /** Creates a decoder that requests each schema once. */
     SchemaDecoder decoder(SchemaSource source);
+
+    /** Why records can't be decoded with a schema; empty if they can. */
+    Optional<String> problem(SchemaSource source, SchemaVersion version);
 
     /**
      * Creates an encoder.

@@ -2,6 +2,7 @@ package io.takhin.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.takhin.common.json.RecordJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
@@ -40,6 +42,8 @@ final class AvroEncoding {
     private static final int STEPS_MAX = 10_000_000;
 
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+
+    private static final Pattern UUID_FORM = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private int steps;
 
@@ -85,7 +89,7 @@ final class AvroEncoding {
                         .map(Double::floatValue)
                         .orElse(null);
             case DOUBLE -> real(node).orElse(null);
-            case STRING -> node.textValue();
+            case STRING -> node.isTextual() && isValid(type, node.asText()) ? node.asText() : null;
             case ENUM ->
                 node.isTextual() && type.hasEnumSymbol(node.asText())
                         ? new GenericData.EnumSymbol(type, node.asText())
@@ -106,9 +110,26 @@ final class AvroEncoding {
         return datum;
     }
 
+    private static boolean isValid(Schema type, String text) {
+        return !RecordJson.hasLoneSurrogate(text)
+                && (!logicalName(type).equals("uuid") || UUID_FORM.matcher(text).matches());
+    }
+
+    private static String logicalName(Schema type) {
+        return type.getLogicalType() == null ? "" : type.getLogicalType().getName();
+    }
+
     private static Optional<Long> whole(Schema type, JsonNode node) {
         if (!node.isTextual() || type.getLogicalType() == null) {
-            return node.isIntegralNumber() && node.canConvertToLong() ? Optional.of(node.asLong()) : Optional.empty();
+            long day = switch (logicalName(type)) {
+                case "time-millis" -> TimeUnit.DAYS.toMillis(1);
+                case "time-micros" -> TimeUnit.DAYS.toMicros(1);
+                default -> 0;
+            };
+            return Optional.of(node.asLong())
+                    .filter(value -> node.isIntegralNumber()
+                            && node.canConvertToLong()
+                            && (day == 0 || (value >= 0 && value < day)));
         }
         try {
             return Optional.ofNullable(
@@ -190,33 +211,57 @@ final class AvroEncoding {
         return record;
     }
 
-    /** The branch that an object with one member names, or else the first that matches without rounding. */
+    /** Prefers the form that is printed for the union: an object that names the branch, or the plain value. */
     private @Nullable Object branch(Schema union, JsonNode node, String path) {
-        var failures = new ArrayList<IllegalArgumentException>();
         var branches = union.getTypes().stream()
                 .filter(type -> (type.getType() == Schema.Type.NULL) == node.isNull())
-                .sorted(Comparator.comparingInt(
-                        type -> type.getType() == Schema.Type.FLOAT ? 2 : type.getType() == Schema.Type.DOUBLE ? 1 : 0))
+                .sorted(Comparator.comparingInt(AvroEncoding::rank))
                 .toList();
-        for (boolean named : new boolean[] {true, false}) {
-            for (var type : branches) {
-                try {
-                    if (!named) {
-                        return datum(type, node, path);
-                    } else if (node.size() == 1 && node.has(type.getFullName())) {
-                        return datum(type, node.get(type.getFullName()), path);
-                    }
-                } catch (IllegalArgumentException e) {
-                    failures.add(e);
-                }
+        var named = branches.stream()
+                .filter(type -> node.size() == 1 && node.has(type.getFullName()))
+                .findFirst()
+                .or(() -> branches.stream()
+                        .filter(type -> node.size() == 1 && node.has(type.getName()))
+                        .findFirst());
+        if (named.isPresent() && AvroUnions.needsName(union)) {
+            return datum(named.get(), node.elements().next(), path);
+        }
+        var matching = new LinkedHashMap<String, @Nullable Object>();
+        IllegalArgumentException failure = null;
+        for (var type : branches) {
+            try {
+                matching.put(type.getFullName(), datum(type, node, path));
+            } catch (IllegalArgumentException e) {
+                failure = e;
             }
         }
-        throw branches.size() == 1
-                ? failures.getFirst()
+        if (matching.size() > 1 && node.isObject()) {
+            throw new IllegalArgumentException(path + ": it could be " + String.join(" or ", matching.keySet())
+                    + "; name one, as in {\"" + matching.firstEntry().getKey() + "\": {...}}");
+        }
+        if (!matching.isEmpty()) {
+            return matching.values().iterator().next();
+        }
+        if (named.isPresent()) {
+            return datum(named.get(), node.elements().next(), path);
+        }
+        throw failure != null && branches.size() == 1
+                ? failure
                 : mismatch(
                         path,
                         union.getTypes().stream().map(AvroEncoding::expected).collect(Collectors.joining(" or ")),
                         node);
+    }
+
+    /** Of several branches that take a plain value, the one that keeps it most exactly wins. */
+    private static int rank(Schema type) {
+        return switch (type.getType()) {
+            case ENUM -> 0;
+            case STRING -> 1;
+            case DOUBLE -> 3;
+            case FLOAT -> 4;
+            default -> 2;
+        };
     }
 
     private static String expected(Schema type) {

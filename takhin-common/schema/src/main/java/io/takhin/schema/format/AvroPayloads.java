@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
 import java.util.List;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
@@ -17,8 +18,9 @@ import org.apache.avro.io.DecoderFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Avro's binary encoding, as plain JSON: a union is its value, a decimal is a number, and other bytes are a string with
- * a character for each byte. Avro's own readers would allocate whatever size a few bytes announce.
+ * Avro's binary encoding, as plain JSON: a union is its value unless that is ambiguous, a decimal is a number, and
+ * other bytes are a string with a character for each byte. Avro's own readers would allocate whatever size a few bytes
+ * announce.
  */
 final class AvroPayloads extends PayloadFormat {
 
@@ -68,6 +70,7 @@ final class AvroPayloads extends PayloadFormat {
         private final BinaryDecoder in;
         private final JsonGenerator out;
         private final int size;
+        private final IdentityHashMap<Schema, Boolean> named = new IdentityHashMap<>(2);
         private long valuesLeft;
 
         Reading(BinaryDecoder in, JsonGenerator out, int size) {
@@ -93,11 +96,23 @@ final class AvroPayloads extends PayloadFormat {
                 case BYTES -> binary(type, bytes(in.readLong()));
                 case FIXED -> binary(type, bytes(type.getFixedSize()));
                 case ENUM -> out.writeString(chosen(type.getEnumSymbols(), in.readEnum(), type.getName()));
-                case UNION -> value(chosen(type.getTypes(), in.readIndex(), "a union"), depth);
+                case UNION -> branch(type, depth);
                 case RECORD -> fields(type, depth);
                 case ARRAY -> items(type, depth);
                 case MAP -> entries(type, depth);
             }
+        }
+
+        private void branch(Schema union, int depth) throws IOException {
+            var type = chosen(union.getTypes(), in.readIndex(), "a union");
+            if (type.getType() == Schema.Type.NULL || !named.computeIfAbsent(union, AvroUnions::needsName)) {
+                value(type, depth);
+                return;
+            }
+            out.writeStartObject();
+            out.writeFieldName(type.getFullName());
+            value(type, depth + 1);
+            out.writeEndObject();
         }
 
         private void fields(Schema type, int depth) throws IOException {

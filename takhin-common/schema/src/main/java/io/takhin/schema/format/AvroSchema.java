@@ -4,9 +4,13 @@ import io.takhin.common.schema.SchemaType;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
+import org.jspecify.annotations.Nullable;
 
 /** An Avro schema. Compatibility is that of Avro's schema resolution. */
 public final class AvroSchema implements ParsedSchema {
@@ -20,25 +24,49 @@ public final class AvroSchema implements ParsedSchema {
     private final Schema schema;
     private final String text;
 
-    private AvroSchema(String source, List<AvroSchema> references, Schema schema, String text) {
+    private final @Nullable String flaw;
+
+    private AvroSchema(String source, List<AvroSchema> references, Schema schema, String text, @Nullable String flaw) {
         this.source = source;
         this.references = references;
         this.schema = schema;
         this.text = text;
+        this.flaw = flaw;
     }
 
-    // No other method prints a schema without the definitions of the types that it refers to.
-    @SuppressWarnings("deprecation")
     static AvroSchema parse(String source, Map<String, ParsedSchema> references) {
         // Enforces the limit on nesting, which Avro's parser lacks.
         var _ = JsonText.read(source);
         var direct = references.values().stream().map(AvroSchema.class::cast).toList();
-        var parser = new Schema.Parser();
+        try {
+            return parse(source, direct, new Schema.Parser(), null);
+        } catch (AvroRuntimeException strict) {
+            try {
+                return parse(
+                        source,
+                        direct,
+                        new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false),
+                        String.valueOf(strict.getMessage()));
+            } catch (RuntimeException e) {
+                throw strict;
+            }
+        }
+    }
+
+    // No other method prints a schema without the definitions of the types that it refers to.
+    @SuppressWarnings("deprecation")
+    private static AvroSchema parse(
+            String source, List<AvroSchema> direct, Schema.Parser parser, @Nullable String flaw) {
         define(parser, direct, new HashSet<>());
         var referenced = List.copyOf(parser.getTypes().values());
         var schema = parser.parse(source);
         AvroSize.check(schema);
-        return new AvroSchema(source, direct, schema, schema.toString(referenced, false));
+        return new AvroSchema(source, direct, schema, schema.toString(referenced, false), flaw);
+    }
+
+    @Override
+    public Optional<String> flaw() {
+        return Optional.ofNullable(flaw);
     }
 
     private static void define(Schema.Parser parser, List<AvroSchema> schemas, Set<String> defined) {
@@ -76,14 +104,16 @@ public final class AvroSchema implements ParsedSchema {
     }
 
     List<Incompatibility> compare(AvroSchema writer) {
-        return SchemaCompatibility.checkReaderWriterCompatibility(schema, writer.schema)
-                .getResult()
-                .getIncompatibilities()
-                .stream()
-                .map(found -> new Incompatibility(
-                        path(found.getLocation()), found.getType().name(), message(found)))
-                .distinct()
-                .toList();
+        var problems =
+                SchemaCompatibility.checkReaderWriterCompatibility(schema, writer.schema)
+                        .getResult()
+                        .getIncompatibilities()
+                        .stream()
+                        .map(found -> new Incompatibility(
+                                path(found.getLocation()), found.getType().name(), message(found)))
+                        .distinct()
+                        .toList();
+        return problems.isEmpty() ? AvroUnits.problems(schema, writer.schema) : problems;
     }
 
     private static String message(SchemaCompatibility.Incompatibility found) {

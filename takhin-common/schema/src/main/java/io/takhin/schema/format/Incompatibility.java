@@ -1,5 +1,7 @@
 package io.takhin.schema.format;
 
+import java.util.List;
+
 /**
  * A reason why a reader's schema can't read all data of a writer's schema.
  *
@@ -12,5 +14,10 @@ public record Incompatibility(String path, String rule, String message) {
     /** The three parts on one line. */
     public String text() {
         return path + ": " + message + " (" + rule + ")";
+    }
+
+    /** A list with one of them. */
+    static List<Incompatibility> problem(String path, String rule, String message) {
+        return List.of(new Incompatibility(path, rule, message));
     }
 }

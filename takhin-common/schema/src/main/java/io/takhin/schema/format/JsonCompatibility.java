@@ -1,12 +1,11 @@
 package io.takhin.schema.format;
 
+import static io.takhin.schema.format.Incompatibility.problem;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import io.takhin.common.config.Limit;
-import java.io.Serial;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -61,7 +60,6 @@ final class JsonCompatibility {
     private static final int STEPS_MAX = 1_000_000;
 
     private static final int PATTERN_CHARS_MAX = 200;
-    private static final int EXPONENT_MAX = 400;
     private static final JsonNode ANYTHING = BooleanNode.TRUE;
 
     /** Two subschemas, by identity. */
@@ -79,11 +77,6 @@ final class JsonCompatibility {
         public int hashCode() {
             return (31 * System.identityHashCode(reader) + System.identityHashCode(writer)) * 31 + aspect.hashCode();
         }
-    }
-
-    private static final class TooComplexException extends RuntimeException {
-        @Serial
-        private static final long serialVersionUID = 1L;
     }
 
     private final JsonDocument readerDocument;
@@ -106,10 +99,6 @@ final class JsonCompatibility {
         } catch (TooComplexException e) {
             return problem("#", "TOO_COMPLEX", "the comparison needs more than " + STEPS_MAX + " steps");
         }
-    }
-
-    private static List<Incompatibility> problem(String path, String rule, String message) {
-        return List.of(new Incompatibility(path, rule, message));
     }
 
     private void step() {
@@ -250,9 +239,9 @@ final class JsonCompatibility {
         OPAQUE.forEach(group -> problems.addAll(unchanged(group, reader, writer, path)));
         switch (kind) {
             case NULL, BOOLEAN -> {}
-            case INTEGER, FRACTION -> problems.addAll(numbers(reader, writer, kind, path));
+            case INTEGER, FRACTION -> problems.addAll(JsonBounds.numbers(reader, writer, kind, path));
             case STRING -> {
-                problems.addAll(counts("Length", reader, writer, path));
+                problems.addAll(JsonBounds.counts("Length", reader, writer, path));
                 problems.addAll(unchanged(List.of("pattern"), reader, writer, path));
             }
             case ARRAY -> problems.addAll(arrays(reader, writer, path));
@@ -320,78 +309,8 @@ final class JsonCompatibility {
                         || isSame(read, written, visited));
     }
 
-    private static List<Incompatibility> counts(String of, JsonNode reader, JsonNode writer, String path) {
-        var problems = new ArrayList<Incompatibility>();
-        if (reader.path("min" + of).asDouble(0) > writer.path("min" + of).asDouble(0)) {
-            problems.addAll(problem(path, "LIMIT_NARROWED", "the reader has a higher min" + of));
-        }
-        if (reader.path("max" + of).asDouble(Double.MAX_VALUE)
-                < writer.path("max" + of).asDouble(Double.MAX_VALUE)) {
-            problems.addAll(problem(path, "LIMIT_NARROWED", "the reader has a lower max" + of));
-        }
-        return problems;
-    }
-
-    /** A lower limit of numbers. An upper limit is one of the negated numbers. */
-    private record Bound(BigDecimal value, boolean exclusive) {
-
-        static List<Bound> all(JsonNode schema, String keyword, String exclusiveKeyword, int sign) {
-            var bounds = new ArrayList<Bound>();
-            var exclusive = schema.path(exclusiveKeyword);
-            if (schema.path(keyword).isNumber()) {
-                // In draft 4 the second keyword is a flag.
-                bounds.add(new Bound(signed(schema.get(keyword), sign), exclusive.booleanValue()));
-            }
-            if (exclusive.isNumber()) {
-                bounds.add(new Bound(signed(exclusive, sign), true));
-            }
-            return bounds;
-        }
-
-        private static BigDecimal signed(JsonNode number, int sign) {
-            return sign < 0 ? number.decimalValue().negate() : number.decimalValue();
-        }
-
-        boolean implies(Bound other) {
-            int order = value.compareTo(other.value);
-            return order > 0 || (order == 0 && (exclusive || !other.exclusive));
-        }
-    }
-
-    private static List<Incompatibility> numbers(JsonNode reader, JsonNode writer, JsonKind kind, String path) {
-        var problems = new ArrayList<Incompatibility>();
-        if (!isWithin(reader, writer, "minimum", "exclusiveMinimum", 1)) {
-            problems.addAll(problem(path, "LIMIT_NARROWED", "the reader has a higher minimum"));
-        }
-        if (!isWithin(reader, writer, "maximum", "exclusiveMaximum", -1)) {
-            problems.addAll(problem(path, "LIMIT_NARROWED", "the reader has a lower maximum"));
-        }
-        var divisor = reader.path("multipleOf");
-        if (divisor.isNumber()
-                && !(kind == JsonKind.INTEGER && divides(divisor.decimalValue(), BigDecimal.ONE))
-                && !(writer.path("multipleOf").isNumber()
-                        && divides(
-                                divisor.decimalValue(), writer.get("multipleOf").decimalValue()))) {
-            problems.addAll(problem(path, "MULTIPLE_OF_CHANGED", "only the reader requires a multiple of " + divisor));
-        }
-        return problems;
-    }
-
-    private static boolean isWithin(JsonNode reader, JsonNode writer, String keyword, String exclusive, int sign) {
-        var written = Bound.all(writer, keyword, exclusive, sign);
-        return Bound.all(reader, keyword, exclusive, sign).stream()
-                .allMatch(read -> written.stream().anyMatch(bound -> bound.implies(read)));
-    }
-
-    private static boolean divides(BigDecimal divisor, BigDecimal number) {
-        // The time of a division grows with the exponents.
-        return Math.abs((long) divisor.scale() - number.scale()) <= EXPONENT_MAX
-                && divisor.signum() != 0
-                && number.remainder(divisor).signum() == 0;
-    }
-
     private List<Incompatibility> arrays(JsonNode reader, JsonNode writer, String path) {
-        var problems = new ArrayList<>(counts("Items", reader, writer, path));
+        var problems = new ArrayList<>(JsonBounds.counts("Items", reader, writer, path));
         if (reader.path("uniqueItems").booleanValue()
                 && !writer.path("uniqueItems").booleanValue()) {
             problems.addAll(problem(path, "UNIQUE_ITEMS_ADDED", "only the reader requires unique items"));
@@ -418,7 +337,7 @@ final class JsonCompatibility {
     }
 
     private List<Incompatibility> objects(JsonNode reader, JsonNode writer, String path) {
-        var problems = new ArrayList<>(counts("Properties", reader, writer, path));
+        var problems = new ArrayList<>(JsonBounds.counts("Properties", reader, writer, path));
         var required =
                 writer.path("required").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
         for (var each : reader.path("required")) {
@@ -481,7 +400,9 @@ final class JsonCompatibility {
         }
         for (var member : object.path("patternProperties").properties()) {
             step();
-            var pattern = patterns.computeIfAbsent(member.getKey(), JsonCompatibility::compile);
+            var pattern = patterns.computeIfAbsent(
+                    member.getKey(),
+                    text -> text.length() > PATTERN_CHARS_MAX ? Optional.empty() : JsonPatterns.linear(text));
             if (pattern.isEmpty()) {
                 possible.add(member.getValue());
             } else if (pattern.get().matcher(name).find()) {
@@ -493,17 +414,6 @@ final class JsonCompatibility {
         }
         schemas.addAll(isReader ? possible : List.of());
         return Collections.unmodifiableList(schemas);
-    }
-
-    /** Compiles a pattern for matching in linear time. Nested repetitions would need exponential memory. */
-    private static Optional<Pattern> compile(String pattern) {
-        try {
-            return pattern.length() > PATTERN_CHARS_MAX || pattern.contains("){") || pattern.contains("}{")
-                    ? Optional.empty()
-                    : Optional.of(Pattern.compile(pattern));
-        } catch (PatternSyntaxException e) {
-            return Optional.empty();
-        }
     }
 
     /** Compares what the schemas allow for properties that neither of them names. */

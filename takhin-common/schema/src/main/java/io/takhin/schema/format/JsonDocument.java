@@ -55,6 +55,7 @@ final class JsonDocument {
     /** The keywords that only name and find subschemas. */
     private static final Set<String> NAMING = Set.of(
             "$schema",
+            "$ref",
             "$id",
             "id",
             "$anchor",
@@ -131,8 +132,10 @@ final class JsonDocument {
         return draft;
     }
 
-    /** A copy that has no ids, and in which each {@code $ref} names one of its own definitions. */
-    JsonNode bundled() {
+    /**
+     * A copy that has no ids, and in which each {@code $ref} names one of its own definitions, under a given keyword.
+     */
+    JsonNode bundled(String keyword) {
         var numbers = new IdentityHashMap<JsonNode, Integer>();
         var used = new ArrayList<JsonNode>();
         Function<JsonNode, String> pointer = target -> "#/definitions/"
@@ -140,19 +143,21 @@ final class JsonDocument {
                     used.add(target);
                     return used.size() - 1;
                 });
-        var bundle = JsonNodeFactory.instance.objectNode().put("$ref", pointer.apply(root));
+        var bundle = JsonNodeFactory.instance.objectNode().put(keyword, pointer.apply(root));
         var definitions = bundle.putObject("definitions");
         for (int i = 0; i < used.size(); i++) {
-            definitions.set(String.valueOf(i), copy(used.get(i), pointer));
+            definitions.set(String.valueOf(i), copy(used.get(i), keyword, pointer));
         }
         return bundle;
     }
 
-    private JsonNode copy(JsonNode node, Function<JsonNode, String> pointer) {
+    private JsonNode copy(JsonNode node, String keyword, Function<JsonNode, String> pointer) {
         if (node.isArray()) {
             return JsonNodeFactory.instance
                     .arrayNode()
-                    .addAll(node.valueStream().map(item -> copy(item, pointer)).toList());
+                    .addAll(node.valueStream()
+                            .map(item -> copy(item, keyword, pointer))
+                            .toList());
         }
         if (!node.isObject()) {
             return node;
@@ -160,7 +165,7 @@ final class JsonDocument {
         var copy = JsonNodeFactory.instance.objectNode();
         node.forEachEntry((name, value) -> {
             if (!subschemas.contains(node) || !NAMING.contains(name)) {
-                copy.set(name, copy(value, pointer));
+                copy.set(name, copy(value, keyword, pointer));
             }
         });
         var target = targets.get(node);
@@ -168,7 +173,7 @@ final class JsonDocument {
             // These lead to the outermost schema with their anchor, which is nearly always the root.
             target = root;
         }
-        return target == null ? copy : copy.put("$ref", pointer.apply(target));
+        return target == null ? copy : copy.put(keyword, pointer.apply(target));
     }
 
     /** The schema that a subschema's {@code $ref} names; null if it has none. */

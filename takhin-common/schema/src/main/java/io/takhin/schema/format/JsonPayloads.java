@@ -4,32 +4,45 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaContext;
+import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
-import com.networknt.schema.SpecificationVersion;
-import com.networknt.schema.regex.RegularExpression;
+import com.networknt.schema.Specification;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.keyword.AbstractKeyword;
+import com.networknt.schema.keyword.KeywordValidator;
+import com.networknt.schema.keyword.RefValidator;
+import com.networknt.schema.path.NodePath;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** JSON that a JSON Schema describes. Formats such as {@code email} are not checked. */
 final class JsonPayloads extends PayloadFormat {
 
-    /** Combinations of subschemas and regular expressions can take exponential time. */
-    private static final int STEPS_MIN = 100_000;
-
-    private static final long STEPS_PER_BYTE = 100;
+    /** Replaces {@code $ref} where results can be remembered. The library lets no dialect override that keyword. */
+    private static final String REMEMBERED = "$rememberedRef";
 
     private final Schema schema;
 
-    /** Takes a schema whose references all lead into itself. */
-    JsonPayloads(JsonNode bundled, SpecificationVersion draft) {
+    JsonPayloads(JsonDocument document) {
+        // These keywords need to know what each reference has looked at, not only its result.
+        var bundled =
+                document.bundled(document.bundled("$ref").toString().contains("\"unevaluated") ? "$ref" : REMEMBERED);
+        var dialect = Dialect.builder(Specification.getDialect(document.draft()))
+                .keyword(new RememberedRef())
+                .build();
         var config = SchemaRegistryConfig.builder()
-                .regularExpressionFactory(JsonPayloads::regex)
+                .regularExpressionFactory(pattern -> JsonPatterns.test(pattern)::test)
                 .preloadSchema(false)
                 .build();
-        this.schema = SchemaRegistry.withDefaultDialect(draft, registry -> registry.schemaRegistryConfig(config))
+        this.schema = SchemaRegistry.withDefaultDialect(dialect, registry -> registry.schemaRegistryConfig(config))
                 .getSchema(bundled);
     }
 
@@ -41,29 +54,10 @@ final class JsonPayloads extends PayloadFormat {
 
     @Override
     void validate(byte[] bytes, int offset) throws IOException {
-        var steps = new Steps(bytes.length);
-        var config = ExecutionConfig.builder()
-                .formatAssertionsEnabled(false)
-                .locale(Locale.ROOT)
-                .build();
-        var context = new ExecutionContext(config) {
-            @Override
-            public void evaluationPathAddLast(String keyword) {
-                steps.take();
-                super.evaluationPathAddLast(keyword);
-            }
-
-            // Only the first error is reported, and each one takes memory.
-            @Override
-            public void addError(com.networknt.schema.Error error) {
-                if (getErrors().isEmpty()) {
-                    super.addError(error);
-                }
-            }
-        };
-        schema.validate(context, PayloadJson.read(bytes, offset));
-        if (!context.getErrors().isEmpty()) {
-            var first = context.getErrors().getFirst();
+        var run = new Run(new Steps(bytes.length));
+        schema.validate(run, PayloadJson.read(bytes, offset));
+        if (!run.getErrors().isEmpty()) {
+            var first = run.getErrors().getFirst();
             throw new IllegalArgumentException("#" + first.getInstanceLocation() + ": " + first.getMessage());
         }
     }
@@ -77,49 +71,76 @@ final class JsonPayloads extends PayloadFormat {
         };
     }
 
-    private static RegularExpression regex(String text) {
-        var pattern = Pattern.compile(text);
-        return value ->
-                pattern.matcher(new Counted(value, new Steps(value.length()))).find();
-    }
+    /** The validation of one value. */
+    private static final class Run extends ExecutionContext {
 
-    private static final class Steps {
+        private static final int REMEMBERED_MAX = 100_000;
 
-        private long left;
+        private final Steps steps;
 
-        Steps(int bytes) {
-            left = STEPS_MIN + STEPS_PER_BYTE * bytes;
+        /** By reference, the first error of each object and array that it was applied to. */
+        private final Map<String, IdentityHashMap<JsonNode, List<com.networknt.schema.Error>>> results =
+                new HashMap<>();
+
+        private int remembered;
+
+        Run(Steps steps) {
+            super(ExecutionConfig.builder()
+                    .formatAssertionsEnabled(false)
+                    .locale(Locale.ROOT)
+                    .build());
+            this.steps = steps;
         }
 
-        void take() {
-            if (--left < 0) {
-                throw new IllegalArgumentException("it is too complex to check");
+        @Override
+        public void evaluationPathAddLast(String keyword) {
+            steps.take();
+            super.evaluationPathAddLast(keyword);
+        }
+
+        /** Only the first error is reported, and each one takes memory. */
+        @Override
+        public void addError(com.networknt.schema.Error error) {
+            if (getErrors().isEmpty()) {
+                super.addError(error);
             }
         }
+
+        void once(String reference, JsonNode value, Runnable validation) {
+            var known = results.computeIfAbsent(reference, _ -> new IdentityHashMap<>());
+            var found = known.get(value);
+            if (found == null) {
+                var outer = getErrors();
+                setErrors(new ArrayList<>());
+                validation.run();
+                found = List.copyOf(getErrors());
+                setErrors(outer);
+                if (value.isContainerNode() && remembered++ < REMEMBERED_MAX) {
+                    known.put(value, found);
+                }
+            }
+            found.forEach(this::addError);
+        }
     }
 
-    /** A text that can be read only so often. */
-    private record Counted(String text, Steps steps) implements CharSequence {
+    /**
+     * Applies a reference to each value once. Otherwise a tree whose nodes have several kinds takes exponential time.
+     */
+    private static final class RememberedRef extends AbstractKeyword {
 
-        @Override
-        public char charAt(int index) {
-            steps.take();
-            return text.charAt(index);
+        RememberedRef() {
+            super(REMEMBERED);
         }
 
         @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.substring(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text;
+        public KeywordValidator newValidator(
+                SchemaLocation location, JsonNode reference, Schema parent, SchemaContext context) {
+            return new RefValidator(location, reference, parent, context) {
+                @Override
+                public void validate(ExecutionContext run, JsonNode value, JsonNode root, NodePath path) {
+                    ((Run) run).once(reference.asText(), value, () -> super.validate(run, value, root, path));
+                }
+            };
         }
     }
 }

@@ -9,6 +9,7 @@ import io.takhin.common.schema.SchemaType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +84,12 @@ public final class JsonSchema implements ParsedSchema {
     @Override
     public PayloadFormat payloads() {
         if (payloads == null) {
-            payloads = new JsonPayloads(document.bundled(), document.draft());
+            try {
+                payloads = new JsonPayloads(document);
+            } catch (RuntimeException e) {
+                // The library reports schemas that it can't use with many types of exceptions.
+                throw new InvalidSchemaException(Objects.requireNonNullElse(e.getMessage(), e.toString()), e);
+            }
         }
         return payloads;
     }

@@ -5,6 +5,7 @@ import io.takhin.common.schema.SchemaType;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** A valid schema with its references. Not thread-safe. */
 public sealed interface ParsedSchema permits AvroSchema, ProtobufSchema, JsonSchema {
@@ -58,6 +59,11 @@ public sealed interface ParsedSchema permits AvroSchema, ProtobufSchema, JsonSch
             throw new InvalidSchemaException(
                     "the schema has " + text.length() + " characters; the limit is " + CHARS_MAX);
         }
+    }
+
+    /** Why a new subject must not get this schema, although it can be used and older libraries have accepted it. */
+    default Optional<String> flaw() {
+        return Optional.empty();
     }
 
     /** The language. */

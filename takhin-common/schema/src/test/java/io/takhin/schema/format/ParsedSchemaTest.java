@@ -55,7 +55,6 @@ class ParsedSchemaTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         AVRO | {'type': | invalid JSON at line 1
         AVRO | {'type':'record','name':'R','fields':[{'name':'a','type':'Other'}]} | Other
-        AVRO | {'type':'record','name':'R','fields':[{'name':'a','type':'int','default':'x'}]} | default
         JSON | {'type':'text'} | #/type
         JSON | {'$ref':'http://127.0.0.1:1/other.json'} | is not fetched
         JSON | {'$ref':'file:///etc/passwd'} | is not fetched

@@ -1,6 +1,7 @@
 package io.takhin.schema.format;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,9 +10,11 @@ import io.takhin.common.schema.SchemaType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.avro.generic.GenericDatumWriter;
@@ -191,9 +194,7 @@ class PayloadFormatTest {
                         + "'},{'$ref':'#/definitions/d" + (i + 1) + "'}]},")
                 .collect(Collectors.joining());
         for (var schema : List.of(
-                "{'$ref':'#/definitions/d0','definitions':{" + levels + "'d60':{}}}",
-                "{'pattern':'^(.*a){30}$'}",
-                "{'allOf':[{'$ref':'#'}]}")) {
+                "{'$ref':'#/definitions/d0','definitions':{" + levels + "'d60':{}}}", "{'allOf':[{'$ref':'#'}]}")) {
             assertRefused(
                     "too complex",
                     () -> parse(SchemaType.JSON, schema).payloads().check(bytes("'" + "a".repeat(60) + "b'"), 0));
@@ -205,5 +206,72 @@ class PayloadFormatTest {
         var format = parse(SchemaType.AVRO, "{'type':'array','items':'null'}").payloads();
         assertRefused(
                 "too many fields or items", () -> format.check(HexFormat.of().parseHex("808080800800"), 0));
+    }
+
+    @Test
+    void validatesDeepTreesWhoseNodesHaveSeveralKinds() {
+        var kinds = IntStream.range(0, 6)
+                .mapToObj(
+                        i -> "{'type':'object','properties':{'op':{'const':" + i + "},'args':{'items':{'$ref':'#'}}}},")
+                .collect(Collectors.joining());
+        var format = parse(SchemaType.JSON, "{'oneOf':[" + kinds + "{'type':'string'}]}")
+                .payloads();
+        UnaryOperator<String> tree = leaf -> "{'op':5,'args':[".repeat(40) + leaf + "]}".repeat(40);
+
+        format.check(bytes(tree.apply("'a'")), 0);
+        assertRefused("#", () -> format.check(bytes(tree.apply("1")), 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ' ',
+            value = {
+                "^([a-z]|-)*$ true",
+                "^[^[\\\\]]+$ true",
+                "^{[a-z]+}$ false",
+                "^(?=a)a+$ true",
+                "^(.*a){30}b$ false"
+            })
+    void evaluatesThePatternsOfOtherLanguagesForLongTexts(String pattern, boolean matches) {
+        Executable check = () -> parse(SchemaType.JSON, "{'pattern':'" + pattern + "'}")
+                .payloads()
+                .check(bytes("'" + "a".repeat(50_000) + "'"), 0);
+        if (matches) {
+            assertDoesNotThrow(check);
+        } else {
+            assertRefused("does not match the regex", check);
+        }
+    }
+
+    @Test
+    void keepsTheBranchOfEveryUnion() {
+        var types = List.of(
+                "'null'",
+                "'int'",
+                "'long'",
+                "'float'",
+                "'double'",
+                "'string'",
+                "'bytes'",
+                "{'type':'map','values':'int'}",
+                "{'type':'enum','name':'E','symbols':['a']}",
+                "{'type':'record','name':'A','fields':[{'name':'int','type':'int'}]}",
+                "{'type':'record','name':'B','fields':[{'name':'int','type':'int'}]}");
+        var values = List.of(
+                "", "02", "02", "0000c07f", "000000000000f87f", "0261", "0261", "0206696e740200", "00", "02", "02");
+        for (int set = 1; set < 1 << types.size(); set++) {
+            var chosen = BitSet.valueOf(new long[] {set}).stream().boxed().toList();
+            var format = parse(
+                            SchemaType.AVRO, chosen.stream().map(types::get).collect(Collectors.joining(",", "[", "]")))
+                    .payloads();
+            for (int i = 0; i < chosen.size(); i++) {
+                var payload = HexFormat.of().parseHex("%02x".formatted(2 * i) + values.get(chosen.get(i)));
+                var json = decoded(format, payload);
+                assertArrayEquals(payload, format.encoder(null).apply(bytes(json)), chosen + " " + json);
+            }
+        }
+        var events = parse(SchemaType.AVRO, "[" + types.get(9) + "," + types.get(10) + "]")
+                .payloads();
+        assertRefused("it could be A or B", () -> events.encoder(null).apply(bytes("{'int':1}")));
     }
 }

@@ -15,8 +15,9 @@ public record RecordFilter(
         @Doc("One of the parts contains a match of this regular expression, in the syntax of RE2.") @Nullable
         String regex,
 
-        @Doc("One of the parts is JSON with this field, written as PATH=VALUE: customer.id=42. Of an array on the path,"
-                + " any element can match. The value is compared as text, strings without their quotes.")
+        @Doc("One of the parts is JSON with this field, written as PATH=VALUE: customer.id=42. Of an array on the"
+                + " path, any element can match. The value is compared as text, strings without their quotes, and"
+                + " numbers without trailing zeros.")
         @Nullable
         String jsonField,
 

@@ -129,7 +129,9 @@ class PermissionsIT {
                     Operation.DESCRIBE_CONFIGS,
                     Operation.ALTER_CONFIGS),
             ResourceType.TRANSACTIONAL_ID,
-            List.of(Operation.DESCRIBE, Operation.WRITE));
+            List.of(Operation.DESCRIBE, Operation.WRITE),
+            ResourceType.SUBJECT,
+            List.of(Operation.READ, Operation.WRITE, Operation.DELETE, Operation.ALTER_CONFIGS));
 
     /** A permission that the user lacks. */
     private record Lacked(ResourceType type, Operation operation) {
@@ -413,6 +415,7 @@ class PermissionsIT {
             - A reply omits the resources in the third column if the user lacks that permission. They do not exist for the user.
             - `read`, `write`, `delete` and `alter` include `describe`, and `alter-configs` includes `describe-configs`. Superusers, and root on a node, have all permissions.
             - `topic.alter` needs `alter` on the cluster only to change the replication factor.
+            - `schema.register` needs `alter-configs` only to change a level, and `schema.list` omits the subjects that the user may neither read nor write.
             """;
     }
 
@@ -432,7 +435,11 @@ class PermissionsIT {
     private static final class Measurement {
 
         private static final List<Lacked> ALL = Stream.of(
-                        ResourceType.CLUSTER, ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
+                        ResourceType.CLUSTER,
+                        ResourceType.TOPIC,
+                        ResourceType.GROUP,
+                        ResourceType.TRANSACTIONAL_ID,
+                        ResourceType.SUBJECT)
                 .flatMap(type ->
                         OPERATIONS.getOrDefault(type, List.of()).stream().map(operation -> new Lacked(type, operation)))
                 .toList();
@@ -487,12 +494,16 @@ class PermissionsIT {
                     .toList();
         }
 
-        /** For requests that need one of two permissions: on the cluster, or on a topic. */
+        /**
+         * For requests that need one of two permissions: on the cluster or on a topic; to read or to write a subject.
+         */
         private void alternatives(List<Acl> allowed, List<String> closed, Map<String, List<String>> needs)
                 throws Exception {
             for (var first : ALL) {
                 for (var second : ALL) {
-                    if (first.type() == ResourceType.CLUSTER && second.type() == ResourceType.TOPIC) {
+                    if ((first.type() == ResourceType.CLUSTER && second.type() == ResourceType.TOPIC)
+                            || (first.equals(new Lacked(ResourceType.SUBJECT, Operation.READ))
+                                    && second.equals(new Lacked(ResourceType.SUBJECT, Operation.WRITE)))) {
                         set(Stream.concat(allowed.stream(), Stream.of(first.denial(), second.denial()))
                                 .toList());
                         for (var name : refused(closed)) {

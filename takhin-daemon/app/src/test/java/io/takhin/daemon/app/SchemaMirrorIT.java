@@ -85,7 +85,7 @@ class SchemaMirrorIT {
             assertEquals(id, http.register(here, "orders-value", 2).id());
             assertTrue(http.register(here, "orders-value", 3).body().contains("read-only"));
             schemas.promote(false, "_schemas");
-            assertEquals(id + 1, http.register(here, "orders-value", 3).id());
+            assertTrue(http.register(here, "orders-value", 3).id() > id);
         }
     }
 

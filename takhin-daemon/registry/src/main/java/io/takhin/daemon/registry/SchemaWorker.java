@@ -3,6 +3,7 @@ package io.takhin.daemon.registry;
 import io.takhin.daemon.registry.core.ParsedSchemas;
 import io.takhin.daemon.registry.core.RegistryException;
 import io.takhin.daemon.registry.core.RegistryException.Code;
+import io.takhin.schema.format.InvalidSchemaException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -52,6 +53,9 @@ final class SchemaWorker implements AutoCloseable {
                     })
                     .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof InvalidSchemaException invalid) {
+                throw Code.INVALID_SCHEMA.because("Invalid schema: " + invalid.getMessage());
+            }
             throw e.getCause() instanceof RegistryException refusal ? refusal : new IllegalStateException(e.getCause());
         } catch (TimeoutException | RejectedExecutionException e) {
             throw Code.UNAVAILABLE.because("The node is busy parsing other schemas; try again.");

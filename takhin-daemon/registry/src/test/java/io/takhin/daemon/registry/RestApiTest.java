@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.daemon.registry.core.SchemaRecord;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -309,5 +310,53 @@ class RestApiTest {
         node.call("DELETE /subjects/a");
         node.call("DELETE /subjects/a?permanent=true");
         assertEquals("{'id':2,'version':1}", node.call("POST /subjects/b/versions", second));
+    }
+
+    @Test
+    void refusesANewUnitOfANumber() {
+        UnaryOperator<String> price = scale ->
+                record("{'name':'price','type':['null',{'type':'bytes','logicalType':'decimal','precision':9,'scale':"
+                        + scale + "}]}");
+        node.call("POST /subjects/a/versions", price.apply("2"));
+
+        var refusal = node.json("POST /subjects/a/versions", price.apply("4"))
+                .get("message")
+                .asText();
+
+        assertTrue(refusal.contains("R.price: the reader would take the writer's decimal with the scale 2"), refusal);
+    }
+
+    @Test
+    void keepsProducersWorkingWhoseSchemasOnlyAnotherRegistryAccepts() {
+        // Given
+        var flawed = "{'name':'a','type':'string','default':null}";
+        var edition = "'schemaType':'PROTOBUF'";
+        var rules = "'ruleSet':{'domainRules':[{'name':'encrypt'}]}";
+        foreign(
+                "{'keytype':'SCHEMA','subject':'a','version':1}",
+                body("{'type':'record','name':'R','fields':[" + flawed + "]}", "'subject':'a','version':1,'id':1"));
+        foreign(
+                "{'keytype':'SCHEMA','subject':'b','version':1}",
+                body("edition = '2023';", edition + ",'subject':'b','version':1,'id':2"));
+        foreign(
+                "{'keytype':'SCHEMA','subject':'c','version':1}",
+                body("'int'", rules + ",'subject':'c','version':1,'id':3"));
+
+        // Then
+        assertEquals("{'id':1,'version':1}", node.call("POST /subjects/a/versions", record(" " + flawed)));
+        assertEquals(
+                "{'id':2,'version':1}", node.call("POST /subjects/b/versions", body("edition = '2023';", edition)));
+        assertEquals("{'id':3,'version':1}", node.call("POST /subjects/c/versions", INT));
+        assertEquals(
+                "{'id':4,'version':2}",
+                node.call("POST /subjects/a/versions", record(flawed + ",{'name':'b','type':'int','default':0}")));
+        assertEquals(
+                42201,
+                node.json("POST /subjects/new/versions", record(flawed))
+                        .get("error_code")
+                        .asInt());
+        assertEquals(
+                422,
+                node.json("POST /subjects/c/versions", LONG).get("error_code").asInt());
     }
 }

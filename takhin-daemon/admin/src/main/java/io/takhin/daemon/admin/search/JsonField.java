@@ -37,6 +37,8 @@ final class JsonField implements Condition {
      */
     private static final Pattern UNSUPPORTED = Pattern.compile("[ !<>]$|\\.\\.|\\.\\*|\\[(?:[-?'\"]|\\d*[:,])");
 
+    private static final Pattern FRACTION = Pattern.compile("-?[0-9]{1,100}[.][0-9]{1,100}");
+
     /** The path of the field, with a dot before each name. */
     private final String path;
 
@@ -64,7 +66,12 @@ final class JsonField implements Condition {
         unquoted = value.replaceFirst("^\"(.*)\"\\z", "$1");
         // The value occurs literally unless the JSON escapes it, and most characters have only a Unicode escape.
         boolean hasShortEscapes = unquoted.chars().anyMatch(each -> each < ' ' || "\"\\/".indexOf(each) >= 0);
-        required = new Contains(unquoted).or(new Contains(hasShortEscapes ? "\\" : "\\u"));
+        required = new Contains(shortest(unquoted)).or(new Contains(hasShortEscapes ? "\\" : "\\u"));
+    }
+
+    /** A number without the zeros at the end of its fraction, which a decimal of Avro has. Other text is unchanged. */
+    private static String shortest(String text) {
+        return FRACTION.matcher(text).matches() ? text.replaceFirst("[.]?0*$", "") : text;
     }
 
     @Override
@@ -99,7 +106,10 @@ final class JsonField implements Condition {
         }
         if (!parser.isExpectedStartObjectToken()) {
             return at == path.length()
-                    && (parser.getText().equals(value) || parser.getText().equals(unquoted));
+                    && (parser.getText().equals(value)
+                            || parser.getText().equals(unquoted)
+                            || (parser.currentToken().isNumeric()
+                                    && shortest(parser.getText()).equals(shortest(value))));
         }
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             var name = parser.currentName();

@@ -2,10 +2,10 @@ package io.takhin.daemon.admin.search;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.takhin.common.config.ClientPattern;
 import io.takhin.common.config.Limit;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
-import io.takhin.daemon.memory.ClientPattern;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

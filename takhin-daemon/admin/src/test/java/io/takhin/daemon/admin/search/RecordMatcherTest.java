@@ -9,10 +9,10 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.takhin.common.admin.record.RecordFilter;
 import io.takhin.common.admin.record.RecordFilter.Part;
+import io.takhin.common.config.ClientPattern;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.record.BatchFormat;
-import io.takhin.daemon.memory.ClientPattern;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -86,6 +86,9 @@ class RecordMatcherTest {
     @CsvSource(delimiter = '|', textBlock = """
         a.b=42    | {"x":{"b":1},"a":{"c":[42],"b":42}} | true
         a.b=42    | {"a":{"b":"42"}}                    | true
+        a.b=4.5   | {"a":{"b":4.50}}                    | true
+        a.b=40.0  | {"a":{"b":40}}                      | true
+        a.b=4.5   | {"a":{"b":"4.50"}}                  | false
         a.b=42    | {"a.b":42}                          | true
         a.b=42    | {"a":[{"b":1},{"b":[7,42]}]}        | true
         a.b=42    | {"a":{"b":420}}                     | false

@@ -1,9 +1,9 @@
 package io.takhin.daemon.kafka.group;
 
+import io.takhin.common.config.ClientPattern;
 import io.takhin.daemon.kafka.api.ApiHandler;
 import io.takhin.daemon.kafka.api.AuthorizedOperations;
 import io.takhin.daemon.kafka.api.SimpleHandler;
-import io.takhin.daemon.memory.ClientPattern;
 import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.daemon.port.Partitions;

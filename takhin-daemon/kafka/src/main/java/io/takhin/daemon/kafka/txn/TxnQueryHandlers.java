@@ -2,8 +2,8 @@ package io.takhin.daemon.kafka.txn;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.takhin.common.config.ClientPattern;
 import io.takhin.daemon.kafka.api.Reply;
-import io.takhin.daemon.memory.ClientPattern;
 import io.takhin.daemon.port.Futures;
 import java.util.ArrayList;
 import java.util.List;

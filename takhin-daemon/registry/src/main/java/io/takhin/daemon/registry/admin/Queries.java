@@ -19,6 +19,7 @@ import io.takhin.daemon.registry.core.VersionId;
 import io.takhin.schema.format.PayloadFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The methods that change nothing, for one caller. */
@@ -54,10 +55,10 @@ record Queries(RegistryStore store, Permissions permissions) {
     SchemaGet.Reply get(SchemaGet.Request request) {
         permissions.requireLogin();
         var image = store.current();
+        Optional.ofNullable(request.subject()).map(Subjects::name).ifPresent(permissions::readable);
         Version version;
         if (request.subject() != null && request.id() == null) {
             var key = Conversions.key(request.subject(), request.version());
-            permissions.readable(key.subject());
             version = Conversions.existing(image, key);
         } else if (request.id() != null && request.subject() == null) {
             var id = request.id().toLowerCase(Locale.ROOT);

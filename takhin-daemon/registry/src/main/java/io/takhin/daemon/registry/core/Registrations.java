@@ -56,17 +56,25 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
 
     /** The version of a subject that has a schema, unless it is deleted. */
     public Optional<Version> registered(Request request) {
-        return match(candidate(request, false), image.versions(request.subject, false));
+        return stored(request).or(() -> match(candidate(request, false), image.versions(request.subject, false)));
     }
 
     /** Why a schema could not be registered in its subject; empty if it is compatible. */
     public List<String> problems(Request request) {
-        return problems(request.subject, candidate(request, false).parsed, earlier(request.subject));
+        if (stored(request).isPresent()
+                && image.versions(request.subject, false).size() == 1) {
+            return List.of();
+        }
+        var candidate = candidate(request, false);
+        requireValid(request.subject, candidate);
+        return problems(request.subject, candidate.parsed, earlier(request.subject));
     }
 
     /** Why a schema is incompatible with one version, in the directions of the subject's level. */
     public List<String> problems(Request request, int version) {
-        var parsed = candidate(request, false).parsed;
+        var candidate = candidate(request, false);
+        requireValid(request.subject, candidate);
+        var parsed = candidate.parsed;
         return version == VersionId.LATEST
                         && image.versions(request.subject, false).isEmpty()
                 ? List.of()
@@ -78,6 +86,10 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
 
     /** Adds a schema to a subject, unless the subject has it already. */
     public Decision<Version> register(Request request, History history, RandomGenerator random) {
+        var stored = stored(request);
+        if (stored.isPresent()) {
+            return new Decision<>(List.of(), stored.get());
+        }
         var candidate = candidate(request, false);
         var all = image.versions(request.subject, true);
         if (image.mode(request.subject) == Mode.IMPORT && request.id > 0) {
@@ -91,6 +103,8 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
             return new Decision<>(List.of(), known.get());
         }
         requireReadWrite(request);
+        requireValid(request.subject, candidate);
+        requireNoRules(request.subject);
         var key = next(request.subject, all);
         if (request.version != 0 && request.version != key.number()) {
             throw Code.INVALID_SCHEMA.because("The next version of subject '" + request.subject + "' is " + key.number()
@@ -112,6 +126,40 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
                         key, nextId(history, random, changes), candidate.canonical.guid(), candidate.canonical, false));
         changes.add(new Change.PutVersion(version));
         return new Decision<>(changes, version);
+    }
+
+    /**
+     * The version with exactly a request's text. It is found without parsing, which another registry's text may fail.
+     */
+    private Optional<Version> stored(Request request) {
+        return image.versions(request.subject, false).reversed().stream()
+                .filter(version -> version.source().withoutRules().equals(request.source))
+                .filter(version -> (request.id == 0 || request.id == version.id())
+                        && (request.version == 0
+                                || request.version == version.key().number()))
+                .findFirst();
+    }
+
+    /** A subject whose schema has come with a flaw from another registry can keep evolving with flaws. */
+    private void requireValid(String subject, Candidate candidate) {
+        var flaw = candidate.parsed.flaw();
+        if (flaw.isPresent()
+                && image.versions(subject, false).reversed().stream()
+                        .limit(1)
+                        .noneMatch(latest ->
+                                parsed(latest).flatMap(ParsedSchema::flaw).isPresent())) {
+            throw Code.INVALID_SCHEMA.because("Invalid schema: " + flaw.get());
+        }
+    }
+
+    /** The next version would silently lack the rules, which may encrypt fields. */
+    private void requireNoRules(String subject) {
+        var versions = image.versions(subject, false);
+        if (!versions.isEmpty() && versions.getLast().source().ruleSet() != null) {
+            throw Code.UNSUPPORTED.because("The latest version of subject '" + subject
+                    + "' has rules from another registry, which a new version can't have here; to give them"
+                    + " up, delete that version.");
+        }
     }
 
     private void requireReadWrite(Request request) {
@@ -221,7 +269,8 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
                 .or(() -> {
                     var wanted = Optional.of(form.apply(candidate.parsed));
                     return versions.reversed().stream()
-                            .filter(version -> version.source().withText("").equals(withoutText))
+                            .filter(version ->
+                                    version.source().withText("").withoutRules().equals(withoutText))
                             .limit(PARSED_VERSIONS_MAX)
                             .filter(version -> parsed(version).map(form).equals(wanted))
                             .findFirst();

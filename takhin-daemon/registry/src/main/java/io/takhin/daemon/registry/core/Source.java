@@ -41,6 +41,11 @@ public record Source(
         return new Source(type, newText, references, metadata, ruleSet);
     }
 
+    /** As a client sends it that leaves it to the registry to keep the rules and their metadata. */
+    Source withoutRules() {
+        return ruleSet == null ? this : new Source(type, text, references, null, null);
+    }
+
     /** The GUID, which for a schema without metadata is the one that Confluent's clients calculate. */
     public String guid() {
         var bytes = ByteBuffer.wrap(digest("MD5"));

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -32,7 +31,6 @@ public final class SchemaChecks {
 
     private static final Logger LOG = LoggerFactory.getLogger(SchemaChecks.class);
 
-    private static final int CORE_TIMEOUT_S = 15;
     private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int LOGGED_TOPICS_MAX = 1000;
 
@@ -40,9 +38,7 @@ public final class SchemaChecks {
     private final BatchFields fields;
     private final ObjIntConsumer<TopicId> violations;
 
-    /** Leaves half of the cores to other work, and bounds the memory for decompressed batches. */
-    private final Semaphore cores =
-            new Semaphore(Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4), true);
+    private final Turns turns = new Turns();
 
     private final Map<TopicId, Long> logged = new ConcurrentHashMap<>();
 
@@ -90,7 +86,7 @@ public final class SchemaChecks {
                 var image = store.get().recent();
                 return image.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(inspect(image.get(), BatchFields.SMALL_BYTES))
+                        : Optional.of(inspect(image.get(), BatchFields.SMALL_BYTES, null))
                                 .filter(found -> !found.hasForeignId());
             } catch (IOException | RegistryException e) {
                 return Optional.empty();
@@ -105,7 +101,7 @@ public final class SchemaChecks {
                         found == null || found.hasForeignId()
                                 ? onCore(store.get().current())
                                 : found);
-            } catch (BatchFields.TooLargeException e) {
+            } catch (BatchFields.TooLargeException | Turns.TooSlowException e) {
                 return unchecked(Reason.RECORD_TOO_LARGE, e.getMessage());
             } catch (IOException e) {
                 return unchecked(Reason.CORRUPT_BATCH, e.getMessage());
@@ -117,26 +113,23 @@ public final class SchemaChecks {
         }
 
         private Optional<Rejection> unchecked(Reason reason, @Nullable String problem) {
+            if (isDue(topic.id())) {
+                LOG.atWarn()
+                        .addKeyValue("topic", topic.name())
+                        .addKeyValue("refused", demands.refuses())
+                        .addKeyValue("reason", problem)
+                        .log("The schemas of a batch could not be validated; this is logged once a minute");
+            }
             return demands.refuses() ? Optional.of(new Rejection(reason, String.valueOf(problem))) : Optional.empty();
         }
 
         private Inspection onCore(RegistryImage image) throws IOException {
-            try {
-                if (!cores.tryAcquire(CORE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                    throw RegistryException.Code.UNAVAILABLE.because("The node is busy checking other batches.");
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw RegistryException.Code.UNAVAILABLE.because("The node is stopping.");
-            }
-            try {
-                return inspect(image, BatchFields.BYTES_MAX);
-            } finally {
-                cores.release();
+            try (var turn = turns.take(topic.id())) {
+                return inspect(image, BatchFields.BYTES_MAX, turn);
             }
         }
 
-        private Inspection inspect(RegistryImage image, int bytesMax) throws IOException {
+        private Inspection inspect(RegistryImage image, int bytesMax, Turns.@Nullable Turn turn) throws IOException {
             var inspection = new Inspection(
                     topic.name(),
                     demands,
@@ -144,7 +137,7 @@ public final class SchemaChecks {
                     version -> store.get()
                             .parsing(parser ->
                                     parser.parse(image, version.source()).payloads()));
-            fields.read(batches, bytesMax, inspection);
+            fields.read(batches, bytesMax, turn == null ? inspection : inspection.andThen(_ -> turn.next()));
             return inspection;
         }
 

@@ -4,6 +4,7 @@ import io.takhin.common.config.Limit;
 import io.takhin.common.model.config.ConfigEntry;
 import io.takhin.daemon.core.metadata.ClusterControl;
 import io.takhin.daemon.core.metadata.OwnConfig;
+import io.takhin.daemon.core.metadata.SchemaValidation;
 import io.takhin.daemon.port.log.TopicConfigRules;
 import java.lang.ref.WeakReference;
 import java.util.Collections;
@@ -189,6 +190,13 @@ public final class KafkaTopicConfigRules implements TopicConfigRules {
 
     private static Optional<String> problem(Map<String, String> all, Defaults defaults) {
         var configs = new HashMap<>(all);
+        var foreign = configs.keySet().stream()
+                .filter(name -> name.matches("(confluent|redpanda)\\.(key|value)\\.schema\\.(id\\.)?validation"))
+                .findFirst();
+        if (foreign.isPresent()) {
+            return Optional.of("Unknown topic config name: " + foreign.get() + "; here it is "
+                    + (foreign.get().contains(".key.") ? SchemaValidation.KEY : SchemaValidation.VALUE) + "=id");
+        }
         for (var own : OwnConfig.ALL) {
             var value = configs.remove(own.name());
             if (value != null && !own.values().contains(value)) {

@@ -1,4 +1,4 @@
-package io.takhin.daemon.memory;
+package io.takhin.common.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,6 +1,5 @@
-package io.takhin.daemon.memory;
+package io.takhin.common.config;
 
-import io.takhin.common.config.Limit;
 import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Optional;

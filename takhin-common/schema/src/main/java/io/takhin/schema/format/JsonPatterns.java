@@ -1,0 +1,86 @@
+package io.takhin.schema.format;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.takhin.common.config.ClientPattern;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The regular expressions of JSON schemas. */
+final class JsonPatterns {
+
+    /** The most steps that RE2 may need for one text: about a second. */
+    private static final long LINEAR_STEPS_MAX = 50_000_000;
+
+    private JsonPatterns() {}
+
+    /** Compiles a pattern for matching in linear time; empty if RE2 can't, or would need too much memory. */
+    static Optional<Pattern> linear(String pattern) {
+        try {
+            return ClientPattern.refusal(pattern).isPresent()
+                    ? Optional.empty()
+                    : Optional.of(Pattern.compile(pattern));
+        } catch (PatternSyntaxException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Tests whether texts contain a match. Neither engine has all of ECMA-262: Java's has lookaround, and RE2 takes
+     * over where Java's refuses the syntax, or runs out of stack or time.
+     */
+    static Predicate<String> test(String pattern) {
+        var backtracking = backtracking(pattern);
+        var linear = linear(pattern);
+        return text -> {
+            try {
+                if (backtracking.isPresent()) {
+                    return backtracking
+                            .get()
+                            .matcher(new Counted(text, new Steps(text.length())))
+                            .find();
+                }
+            } catch (StackOverflowError | IllegalArgumentException e) {
+                // RE2 gets its turn.
+            }
+            return linear.filter(compiled -> (long) compiled.programSize() * text.length() <= LINEAR_STEPS_MAX)
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            "this program can't evaluate the pattern " + pattern + " for it"))
+                    .matcher(text)
+                    .find();
+        };
+    }
+
+    private static Optional<java.util.regex.Pattern> backtracking(String pattern) {
+        try {
+            return Optional.of(java.util.regex.Pattern.compile(pattern));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** A text that can be read only so often. */
+    private record Counted(String text, Steps steps) implements CharSequence {
+
+        @Override
+        public char charAt(int index) {
+            steps.take();
+            return text.charAt(index);
+        }
+
+        @Override
+        public int length() {
+            return text.length();
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return text.substring(start, end);
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+}
