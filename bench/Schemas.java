@@ -52,7 +52,7 @@ final class Schemas {
             others[i % REQUESTS] = send(other, "");
         }
         System.out.printf(
-                "a lookup by id: %.0f µs; %s: %.0f µs; ratio %.2f%n",
+                "a lookup by id: %.0f us; %s: %.0f us; ratio %.2f%n",
                 median(byId), URI.create(other).getPath(), median(others), median(byId) / median(others));
     }
 

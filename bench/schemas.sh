@@ -53,7 +53,7 @@ for case in 1000:none 100:none 1000:lz4; do
         echo $(($(now_ms) - t0)) >>"$bench_dir/time.$demand"
         echo $(($(cpu_ms "$daemon") - cpu0)) >>"$bench_dir/cpu.$demand"
       fi
-      "$takhin" topic trim "$demand" --before end --yes >/dev/null
+      "$takhin" topic trim "$demand" --to end --yes >/dev/null
     done
   done
   for demand in "${demands[@]}"; do
