@@ -36,10 +36,10 @@ done
 printf '%-7s %-6s %-8s %8s %8s %12s %9s\n' bytes codec demand ms "÷ none" node_cpu_ms "÷ none"
 for case in 1000:none 100:none 1000:lz4; do
   bytes=${case%:*} codec=${case#*:} records=$((${case%:*} < 1000 ? 1000000 : 200000))
-  # Text of few letters, which compresses about as well as JSON. No byte of a record is the delimiter.
+  # A quarter of each record is random, so it compresses about as well as JSON. No byte of a record is the delimiter.
   "$takhin" topic create input >/dev/null
-  { base64 -w 20 /dev/urandom || true; } | awk -v n="$records" -v bytes="$bytes" '
-    { line = ""; while (length(line) < bytes) line = line "order of customer " $0; print substr(line, 1, bytes) } NR == n { exit }' |
+  { base64 -w $((bytes / 4)) /dev/urandom || true; } | awk -v n="$records" -v bytes="$bytes" '
+    { line = ""; for (at = 1; at <= bytes / 4; at += 25) line = line sprintf("%-75s", "field " at ":") substr($0, at, 25); print line } NR == n { exit }' |
     "$takhin" produce input --value-schema id-value --timeout 600s
   "$takhin" consume input --to end -f '%v\t' >"$bench_dir/records"
   "$takhin" topic delete input --yes >/dev/null
