@@ -46,7 +46,7 @@ export function Subjects() {
 
 const MARKS = { '+': 'good', '-': 'bad', '@': 'dim' };
 
-/** Text with each line in a class of its own. */
+/** Preformatted lines; `mark` gives the class of each. */
 const Lines = ({ lines, test, mark = () => undefined }) =>
   h(
     'pre',
@@ -58,7 +58,7 @@ const Direction = ({ name, reader, writer, problems }) => [
   h(
     'p',
     { 'data-test': name },
-    h('span', { class: problems.length ? 'bad' : 'good' }, `${problems.length ? 'Not' : 'Is'} ${name} compatible:`),
+    h('span', { class: problems.length ? 'bad' : 'good' }, `${problems.length ? 'not ' : ''}${name} compatible:`),
     ` version ${reader} ${problems.length ? "can't read" : 'reads'} all records of version ${writer}.`,
   ),
   problems.length > 0 && h('ul', null, problems.map(problem => h('li', null, printable(problem)))),
