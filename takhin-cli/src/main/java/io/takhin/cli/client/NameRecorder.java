@@ -24,6 +24,7 @@ import io.takhin.common.admin.topic.TopicDelete;
 import io.takhin.common.admin.topic.TopicDescription;
 import io.takhin.common.admin.topic.TopicList;
 import io.takhin.common.admin.topic.TopicSummary;
+import io.takhin.common.model.TopicNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -73,7 +74,10 @@ final class NameRecorder {
                 names.replace(
                         NameKind.TOPIC,
                         ((TopicList.Reply) reply)
-                                .topics().stream().map(TopicSummary::name).toList());
+                                .topics().stream()
+                                        .map(TopicSummary::name)
+                                        .filter(name -> !name.equals(TopicNames.SCHEMAS))
+                                        .toList());
             case "topic.describe" -> add(NameKind.TOPIC, ((TopicDescription) reply).name());
             case "topic.create" -> see((TopicCreate.Reply) reply);
             case "topic.delete" -> see((TopicDelete.Reply) reply);

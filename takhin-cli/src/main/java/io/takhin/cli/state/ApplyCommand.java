@@ -83,8 +83,7 @@ public record ApplyCommand(Clients clients) implements Command {
         var timeout = invocation.globals().timeoutOrDefault();
         // Schemas come first, so that a topic never demands one that is not registered yet.
         if (wanted.subjects() != null || wanted.compatibility() != null) {
-            new SubjectPlanner(client, timeout, StateFile.directory(invocation.get(FILE)), plan)
-                    .plan(wanted.compatibility(), wanted.subjects());
+            new SubjectPlanner(client, timeout, StateFile.directory(invocation.get(FILE)), plan).plan(wanted);
         }
         var topics = new TopicPlanner(client, timeout, plan, invocation::warn);
         if (wanted.topics() != null) {

@@ -39,7 +39,6 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the changes of subjects.
@@ -48,7 +47,9 @@ import org.jspecify.annotations.Nullable;
  */
 record SubjectPlanner(AdminClient client, Duration timeout, Path directory, Plan plan) {
 
-    void plan(@Nullable String global, @Nullable List<ClusterState.Subject> wanted) {
+    void plan(ClusterState state) {
+        var global = state.compatibility();
+        var wanted = state.subjects();
         var existing = client.call(SchemaMethods.LIST, new SchemaList.Request(false), timeout);
         if (!existing.enabled() && (global != null || (wanted != null && !wanted.isEmpty()))) {
             throw SchemaMethods.off();
@@ -76,10 +77,24 @@ record SubjectPlanner(AdminClient client, Duration timeout, Path directory, Plan
         }
         if (wanted != null) {
             entries.forEach(entry -> known.remove(entry.subject()));
+            Objects.requireNonNullElse(state.topics(), List.<ClusterState.Topic>of())
+                    .forEach(topic -> requireSubjects(topic, known));
             unlisted(existing.subjects().stream()
                     .map(SchemaList.Subject::name)
                     .filter(known::contains)
                     .toList());
+        }
+    }
+
+    /** A topic would refuse all records without the subject that it demands. */
+    private void requireSubjects(ClusterState.Topic topic, Set<String> unlisted) {
+        for (var part : List.of("key", "value")) {
+            var demand = Objects.requireNonNullElse(topic.configs(), Map.<String, String>of())
+                    .getOrDefault("schema.validation." + part, "none");
+            if (plan.prune() && !demand.equals("none") && unlisted.contains(topic.name() + "-" + part)) {
+                plan.conflict("--prune would delete subject " + topic.name() + "-" + part + ", which topic "
+                        + topic.name() + " demands");
+            }
         }
     }
 

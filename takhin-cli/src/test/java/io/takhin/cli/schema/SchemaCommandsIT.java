@@ -128,6 +128,12 @@ class SchemaCommandsIT {
         var terminal = CliNodes.cli(node, 1).onTerminal();
         terminal.run("consume", "orders", "--to", "end");
         assertHas("cents", terminal.out());
+        run(
+                ExitCode.CONFLICT,
+                "apply --prune --dry-run -f "
+                        + file(
+                                "prune.yaml",
+                                "{subjects: [], topics: [{name: orders, configs: {schema.validation.value: id}}]}"));
         run("topic describe orders");
         assertHas("schema violations of topic orders: 1 record", errors);
     }

@@ -8,8 +8,7 @@ import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
-import io.takhin.daemon.core.metadata.TopicState;
-import java.util.List;
+import io.takhin.daemon.core.metadata.OwnConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +17,7 @@ class TopicConfigsTest {
     @Test
     void hasOnlyNamesThatTheDaemonKnows() {
         assertEquals(
-                List.of(TopicState.PROTECTION),
+                OwnConfig.ALL.stream().map(OwnConfig::name).sorted().toList(),
                 TopicConfigs.ALL.keySet().stream()
                         .filter(name -> !LogConfig.configNames().contains(name))
                         .toList());

@@ -101,7 +101,7 @@ class RegistryDecoderTest {
         var json = decode("00 00000008 02 02 0a 02 0102 12 02 0805"); // one index, 1; id 1 and 2; seconds 5
 
         // Then
-        assertEquals("{\"id\":[\"1\",\"2\"],\"createdAt\":\"1970-01-01T00:00:05Z\"}", json);
+        assertEquals("{\"@type\":\"Order\",\"id\":[\"1\",\"2\"],\"createdAt\":\"1970-01-01T00:00:05Z\"}", json);
     }
 
     @Test

@@ -135,16 +135,19 @@ final class AvroEncoding {
             return Optional.ofNullable(
                     switch (type.getLogicalType().getName()) {
                         case "date" -> LocalDate.parse(node.asText()).toEpochDay();
-                        case "timestamp-millis" ->
-                            OffsetDateTime.parse(node.asText()).toInstant().toEpochMilli();
-                        case "timestamp-micros" ->
-                            TimeUnit.MICROSECONDS.convert(
-                                    Duration.between(Instant.EPOCH, OffsetDateTime.parse(node.asText())));
+                        case "timestamp-millis" -> since1970(node.asText(), TimeUnit.MILLISECONDS);
+                        case "timestamp-micros" -> since1970(node.asText(), TimeUnit.MICROSECONDS);
                         default -> null;
                     });
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }
+    }
+
+    /** Null if the time has more digits than the unit. */
+    private static @Nullable Long since1970(String time, TimeUnit unit) {
+        var elapsed = Duration.between(Instant.EPOCH, OffsetDateTime.parse(time));
+        return elapsed.toNanosPart() % unit.toNanos(1) == 0 ? (Long) unit.convert(elapsed) : null;
     }
 
     private static Optional<Double> real(JsonNode node) {

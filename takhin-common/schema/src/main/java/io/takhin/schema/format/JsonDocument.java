@@ -2,6 +2,7 @@ package io.takhin.schema.format;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.SpecificationVersion;
@@ -146,7 +147,10 @@ final class JsonDocument {
         var bundle = JsonNodeFactory.instance.objectNode().put(keyword, pointer.apply(root));
         var definitions = bundle.putObject("definitions");
         for (int i = 0; i < used.size(); i++) {
-            definitions.set(String.valueOf(i), copy(used.get(i), keyword, pointer));
+            // Draft 4 has no boolean schemas.
+            definitions.set(
+                    String.valueOf(i),
+                    used.get(i).equals(BooleanNode.TRUE) ? bundle.objectNode() : copy(used.get(i), keyword, pointer));
         }
         return bundle;
     }
@@ -160,7 +164,7 @@ final class JsonDocument {
                             .toList());
         }
         if (!node.isObject()) {
-            return node;
+            return node.isBigDecimal() ? DecimalNode.valueOf(PayloadJson.bounded(node.decimalValue())) : node;
         }
         var copy = JsonNodeFactory.instance.objectNode();
         node.forEachEntry((name, value) -> {

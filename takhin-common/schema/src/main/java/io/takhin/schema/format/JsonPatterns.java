@@ -3,14 +3,22 @@ package io.takhin.schema.format;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.takhin.common.config.ClientPattern;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 
 /** The regular expressions of JSON schemas. */
 final class JsonPatterns {
 
     /** The most steps that RE2 may need for one text: about a second. */
     private static final long LINEAR_STEPS_MAX = 50_000_000;
+
+    private static final java.util.regex.Pattern ESCAPE = java.util.regex.Pattern.compile("\\\\(p\\{Letter}|.)");
+
+    /** The escapes that mean something else in Java. */
+    private static final Map<String, String> ECMA =
+            Map.of("\\s", "[\\s\\p{Z}\\uFEFF]", "\\S", "[^\\s\\p{Z}\\uFEFF]", "\\p{Letter}", "\\p{L}");
 
     private JsonPatterns() {}
 
@@ -53,7 +61,9 @@ final class JsonPatterns {
 
     private static Optional<java.util.regex.Pattern> backtracking(String pattern) {
         try {
-            return Optional.of(java.util.regex.Pattern.compile(pattern));
+            return Optional.of(java.util.regex.Pattern.compile(ESCAPE.matcher(pattern)
+                    .replaceAll(
+                            escape -> Matcher.quoteReplacement(ECMA.getOrDefault(escape.group(), escape.group())))));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

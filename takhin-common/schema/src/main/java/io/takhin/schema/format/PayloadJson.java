@@ -1,9 +1,11 @@
 package io.takhin.schema.format;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,6 +14,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.takhin.common.config.Limit;
 import java.io.IOException;
 import java.io.Writer;
+import java.math.BigDecimal;
 
 /** Reads and writes the JSON of keys and values. Numbers keep their digits. */
 final class PayloadJson {
@@ -20,6 +23,11 @@ final class PayloadJson {
             of = "JSON tokens of a key or value that is validated or encoded with a schema",
             value = "it counts as not matching its schema")
     private static final int TOKENS_MAX = 500_000;
+
+    @Limit(
+            of = "Exponent of a number in JSON that is validated or encoded with a schema",
+            value = "it counts as not matching its schema")
+    private static final int EXPONENT_MAX = 1000;
 
     static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
@@ -40,11 +48,39 @@ final class PayloadJson {
     private PayloadJson() {}
 
     static JsonNode read(byte[] bytes, int offset) throws IOException {
-        var node = MAPPER.readTree(bytes, offset, bytes.length - offset);
-        if (node.isMissingNode()) {
-            throw new IllegalArgumentException("it is empty instead of JSON");
+        try (var parser = new Numbers(MAPPER.createParser(bytes, offset, bytes.length - offset))) {
+            JsonNode node = MAPPER.readTree(parser);
+            if (node == null) {
+                throw new IllegalArgumentException("it is empty instead of JSON");
+            }
+            return node;
         }
-        return node;
+    }
+
+    /** Refuses a number whose digits would take minutes to write out. */
+    static BigDecimal bounded(BigDecimal number) {
+        if (Math.abs((long) number.scale()) > EXPONENT_MAX) {
+            throw new IllegalArgumentException("a number has an exponent beyond " + EXPONENT_MAX);
+        }
+        return number;
+    }
+
+    private static final class Numbers extends JsonParserDelegate {
+
+        Numbers(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public BigDecimal getDecimalValue() throws IOException {
+            return bounded(super.getDecimalValue());
+        }
+
+        /** Whether Jackson has to keep the number as a double: a BigDecimal has no negative zero. */
+        @Override
+        public boolean isNaN() throws IOException {
+            return getText().startsWith("-0") && getText().matches("-0[.]0+");
+        }
     }
 
     /** Copies one JSON value without white space and without needless escapes. */

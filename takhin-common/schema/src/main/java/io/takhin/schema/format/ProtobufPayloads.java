@@ -1,5 +1,6 @@
 package io.takhin.schema.format;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.CodedInputStream;
@@ -30,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 final class ProtobufPayloads extends PayloadFormat {
 
     private static final String ANY = "google.protobuf.Any";
+
+    /** The member that names the message of a record, unless that is the first of the file. */
+    private static final String TYPE = "@type";
+
+    private static final String AS_BYTES = "/google.protobuf.BytesValue";
 
     private final FileDescriptor file;
     private final TypeRegistry types;
@@ -128,7 +134,8 @@ final class ProtobufPayloads extends PayloadFormat {
             throw new IllegalArgumentException("its text is longer than " + out.charsMax() + " characters");
         }
         var in = CodedInputStream.newInstance(bytes, offset, bytes.length - offset);
-        var message = withKnownTypes(DynamicMessage.parseFrom(type(in), in), 0);
+        var type = type(in);
+        var message = withKnownTypes(DynamicMessage.parseFrom(type, in), true, 0);
         var text = new LimitedText(out.charsMax());
         JsonFormat.printer()
                 .usingTypeRegistry(types)
@@ -136,11 +143,19 @@ final class ProtobufPayloads extends PayloadFormat {
                 .omittingInsignificantWhitespace()
                 .appendTo(message, text);
         // The library escapes characters such as = and <, which a search would then miss.
-        PayloadJson.compact(text.toString().getBytes(StandardCharsets.UTF_8), 0, out);
+        var json = text.toString();
+        if (!type.equals(file.getMessageTypes().getFirst()) && json.startsWith("{")) {
+            json = "{\"" + TYPE + "\":\"" + type.getFullName() + "\"" + (json.equals("{}") ? "" : ",")
+                    + json.substring(1);
+        }
+        PayloadJson.compact(json.getBytes(StandardCharsets.UTF_8), 0, out);
     }
 
-    /** Makes each Any whose type is not in the schema a BytesValue, because the library refuses to print it. */
-    private Message withKnownTypes(Message message, int depth) throws InvalidProtocolBufferException {
+    /**
+     * Makes each Any whose type is not in the schema a BytesValue, because the library refuses to print it; or undoes
+     * that.
+     */
+    private Message withKnownTypes(Message message, boolean wrap, int depth) throws InvalidProtocolBufferException {
         var type = message.getDescriptorForType();
         var changed = message.toBuilder();
         if (type.getFullName().equals(ANY)) {
@@ -148,25 +163,28 @@ final class ProtobufPayloads extends PayloadFormat {
             var value = (ByteString) message.getField(type.findFieldByNumber(2));
             var packed = types.find(url.substring(url.lastIndexOf('/') + 1));
             requireDepth(depth);
-            if (packed == null && !url.isEmpty()) {
+            if (!wrap && url.endsWith(AS_BYTES) && url.indexOf('/') < url.lastIndexOf('/')) {
+                changed.setField(type.findFieldByNumber(1), url.substring(0, url.lastIndexOf('/')));
                 changed.setField(
-                        type.findFieldByNumber(1),
-                        url + "/" + BytesValue.getDescriptor().getFullName());
+                        type.findFieldByNumber(2), BytesValue.parseFrom(value).getValue());
+            } else if (packed == null && !url.isEmpty()) {
+                changed.setField(type.findFieldByNumber(1), url + AS_BYTES);
                 changed.setField(type.findFieldByNumber(2), BytesValue.of(value).toByteString());
             } else if (packed != null) {
                 changed.setField(
                         type.findFieldByNumber(2),
-                        withKnownTypes(DynamicMessage.parseFrom(packed, value), depth + 1)
+                        withKnownTypes(DynamicMessage.parseFrom(packed, value), wrap, depth + 1)
                                 .toByteString());
             }
             return changed.build();
         }
         for (var field : message.getAllFields().entrySet()) {
             if (field.getValue() instanceof Message inner) {
-                changed.setField(field.getKey(), withKnownTypes(inner, depth + 1));
+                changed.setField(field.getKey(), withKnownTypes(inner, wrap, depth + 1));
             } else if (field.getValue() instanceof List<?> items && items.getFirst() instanceof Message) {
                 for (int i = 0; i < items.size(); i++) {
-                    changed.setRepeatedField(field.getKey(), i, withKnownTypes((Message) items.get(i), depth + 1));
+                    changed.setRepeatedField(
+                            field.getKey(), i, withKnownTypes((Message) items.get(i), wrap, depth + 1));
                 }
             }
         }
@@ -175,10 +193,46 @@ final class ProtobufPayloads extends PayloadFormat {
 
     @Override
     Encoding encoding(@Nullable String message) {
+        var usual = named(message);
+        var parser = JsonFormat.parser().usingTypeRegistry(types);
+        return json -> {
+            // The library's own parser accepts malformed JSON, and ignores what follows the first value.
+            var tree = PayloadJson.read(json, 0);
+            var type = tree instanceof ObjectNode object && object.has(TYPE)
+                    ? named(object.remove(TYPE).asText())
+                    : usual;
+            if (message != null && !type.equals(usual)) {
+                throw new IllegalArgumentException("it is a " + type.getFullName() + ", not a " + usual.getFullName());
+            }
+            var builder = DynamicMessage.newBuilder(type);
+            parser.merge(tree.toString(), builder);
+            var bytes = new ByteArrayOutputStream();
+            var out = CodedOutputStream.newInstance(bytes);
+            for (int number : path(type)) {
+                out.writeSInt32NoTag(number);
+            }
+            withKnownTypes(builder.build(), false, 0).writeTo(out);
+            out.flush();
+            return bytes.toByteArray();
+        };
+    }
+
+    private static List<Integer> path(Descriptor type) {
+        var path = new ArrayList<Integer>();
+        for (var each = type; each != null; each = each.getContainingType()) {
+            path.addFirst(each.getIndex());
+        }
+        if (!path.equals(List.of(0))) {
+            path.addFirst(path.size());
+        }
+        return path;
+    }
+
+    private Descriptor named(@Nullable String message) {
         var all = file.getMessageTypes().stream()
                 .flatMap(ProtobufPayloads::withNested)
                 .toList();
-        var type = all.stream()
+        return all.stream()
                 .filter(each -> message == null
                         || each.getFullName().equals(message)
                         || each.getFullName().equals(file.getPackage() + "." + message))
@@ -190,27 +244,6 @@ final class ProtobufPayloads extends PayloadFormat {
                                         + all.stream()
                                                 .map(Descriptor::getFullName)
                                                 .collect(Collectors.joining(", "))));
-        var path = new ArrayList<Integer>();
-        for (var each = type; each != null; each = each.getContainingType()) {
-            path.addFirst(each.getIndex());
-        }
-        if (!path.equals(List.of(0))) {
-            path.addFirst(path.size());
-        }
-        var parser = JsonFormat.parser().usingTypeRegistry(types);
-        return json -> {
-            var builder = DynamicMessage.newBuilder(type);
-            // The library's own parser accepts malformed JSON, and ignores what follows the first value.
-            parser.merge(PayloadJson.read(json, 0).toString(), builder);
-            var bytes = new ByteArrayOutputStream();
-            var out = CodedOutputStream.newInstance(bytes);
-            for (int number : path) {
-                out.writeSInt32NoTag(number);
-            }
-            builder.build().writeTo(out);
-            out.flush();
-            return bytes.toByteArray();
-        };
     }
 
     private static Stream<Descriptor> withNested(Descriptor type) {

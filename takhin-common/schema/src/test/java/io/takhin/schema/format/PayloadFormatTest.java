@@ -21,6 +21,7 @@ import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.util.RandomData;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,7 +111,8 @@ class PayloadFormatTest {
                 "{'id':'1'}|Order.id: expected int",
                 "{'id':1,'note':5}|Order.note: expected string",
                 "{'id':1,'price':1.234}|2 of them after the point",
-                "{'id':1,'price':1e999999999}|2 of them after the point",
+                "{'id':1,'price':1e999999999}|exponent",
+                "{'id':1,'at':'1970-01-01T00:00:00.0001Z'}|timestamp-millis",
                 "{'id':1,'state':'new'}|one of NEW, PAID",
                 "{'id':1} {'id':2}|invalid JSON"
             })
@@ -137,7 +139,9 @@ class PayloadFormatTest {
         var nested = format.encoder("Outer.Inner").apply(bytes(json));
 
         assertEquals("040200", HexFormat.of().formatHex(nested, 0, 3));
-        assertEquals(json, decoded(format, nested));
+        assertEquals("{'@type':'shop.Outer.Inner'," + json.substring(1), decoded(format, nested));
+        assertArrayEquals(nested, format.encoder(null).apply(bytes(decoded(format, nested))));
+        assertRefused("not a shop.First", () -> format.encoder("First").apply(bytes(decoded(format, nested))));
         assertEquals(
                 "00080712020102", HexFormat.of().formatHex(format.encoder(null).apply(bytes("{'n':7,'all':[-1,1]}"))));
         assertRefused("only shop.First, shop.Outer, shop.Outer.Inner", () -> format.encoder("Second"));
@@ -145,12 +149,60 @@ class PayloadFormatTest {
     }
 
     @Test
-    void showsAnAnyOfAnUnknownTypeAsBytes() {
-        assertEquals(
-                "{'any':{'@type':'x/Y/google.protobuf.BytesValue','value':'CAE='}}",
-                decoded(
-                        parse(SchemaType.PROTOBUF, PROTO).payloads(),
-                        HexFormat.of().parseHex("02020a090a03782f5912020801")));
+    void keepsAnAnyOfAnUnknownType() {
+        var format = parse(SchemaType.PROTOBUF, PROTO).payloads();
+        var payload = HexFormat.of().parseHex("02020a090a03782f5912020801");
+        var json = "{'@type':'shop.Outer','any':{'@type':'x/Y/google.protobuf.BytesValue','value':'CAE='}}";
+
+        assertEquals(json, decoded(format, payload));
+        assertArrayEquals(payload, format.encoder(null).apply(bytes(json)));
+    }
+
+    @Test
+    void keepsANegativeZero() {
+        var format = parse(SchemaType.AVRO, "'double'").payloads();
+        assertEquals("-0.0", decoded(format, format.encoder(null).apply(bytes("-0.0"))));
+    }
+
+    /** No number in a schema or a record takes minutes, whichever keyword meets it. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void endsForEveryKeywordWithExtremeNumbers() {
+        var numbers = List.of("1", "0.01", "1e999", "1e99999999", "1e-99999999", "-1e2147483647", "9".repeat(999));
+        int accepted = 0;
+        for (var keyword : List.of(
+                "'enum':[#]",
+                "'const':#",
+                "'multipleOf':#",
+                "'maximum':#",
+                "'maxLength':#",
+                "'type':'integer'",
+                "'uniqueItems':true")) {
+            for (var own : numbers) {
+                for (var value : numbers) {
+                    var rule = keyword.replace("#", own);
+                    try {
+                        var format = parse(
+                                        SchemaType.JSON,
+                                        "{'anyOf':[{'type':'array'," + rule + "},{'items':{" + rule + "}}]}")
+                                .payloads();
+                        format.check(bytes("[" + value + "," + value + "]"), 0);
+                        accepted++;
+                    } catch (IllegalArgumentException | InvalidSchemaException e) {
+                        assertTrue(e.getMessage() != null, rule);
+                    }
+                }
+            }
+        }
+        assertTrue(accepted > 0);
+    }
+
+    @Test
+    void knowsTheWhiteSpaceOfJavaScript() {
+        parse(SchemaType.JSON, "{'pattern':'^[\\\\w\\\\s]+$'}").payloads().check(bytes("'a\\u00a0b'"), 0);
+        assertRefused(
+                "regex",
+                () -> parse(SchemaType.JSON, "{'pattern':'\\\\S'}").payloads().check(bytes("'\\u00a0'"), 0));
     }
 
     @ParameterizedTest

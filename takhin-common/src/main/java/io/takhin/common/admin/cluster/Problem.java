@@ -66,6 +66,12 @@ public enum Problem {
             "The topics.configs of a node differ from the topic defaults of the cluster, and have no effect.",
             "Correct the configuration of the node. If its values are the right ones, use takhin topic set-defaults,"
                     + " but a shorter retention deletes records of existing topics."),
+    REGISTRY_OFF(
+            Subject.NODE,
+            Effect.WARNING,
+            "The schema registry is off on a node, although the topic _schemas belongs to it.",
+            "Set schemaRegistry.listen on the node. To give the registry up, turn it off on all nodes, and run: takhin"
+                    + " topic alter _schemas -c deletion.protection=false"),
     RESOURCES_LOW(
             Subject.NODE,
             Effect.WARNING,

@@ -16,6 +16,9 @@ import io.takhin.common.admin.schema.SchemaList;
 import io.takhin.common.admin.schema.SchemaMethods;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserPut;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.TopicNames;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Acl.ResourceType;
 import io.takhin.common.security.Authorization;
@@ -39,6 +42,7 @@ import io.takhin.daemon.admin.unary.TopicChangeHandlers;
 import io.takhin.daemon.admin.unary.TopicDefaultsHandlers;
 import io.takhin.daemon.admin.unary.TopicHandlers;
 import io.takhin.daemon.admin.unary.TopicRestoreHandlers;
+import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.ClusterAdmin;
 import io.takhin.daemon.port.SchemaAdmin;
@@ -362,7 +366,7 @@ final class Routes {
                 whenOpen(_ -> (request, call) -> ports.schemas()
                         .get()
                         .map(schemas -> schemas.list(request, call.caller()))
-                        .orElse(SchemaList.Reply.OFF)));
+                        .orElseGet(this::noSubjects)));
         add(
                 SchemaMethods.GET,
                 (permits, _) -> permits.requireAnySubject(),
@@ -387,6 +391,20 @@ final class Routes {
                 SchemaMethods.IMPORT,
                 cluster(ALTER),
                 withSchemas(schemas -> (request, _) -> schemas.importSchemas(request)));
+    }
+
+    /** An empty list would be false if other nodes serve the registry. */
+    private SchemaList.Reply noSubjects() {
+        if (ports.state()
+                .metadata()
+                .topic(TopicNames.SCHEMAS)
+                .filter(TopicState::belongsToRegistry)
+                .isPresent()) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED, "the cluster has schemas, but the schema registry is off on this node")
+                    .withHint("see: takhin health");
+        }
+        return SchemaList.Reply.OFF;
     }
 
     private <Q extends Record, R extends Record> UnaryHandler<Q, R> withSchemas(

@@ -152,6 +152,9 @@ final class Daemon implements AutoCloseable {
         this.admin = startAdmin(options, logins);
         this.probes = startProbes();
         this.registry = startRegistry(options, logins);
+        if (registry == null) {
+            faults.watch(Problem.REGISTRY_OFF, () -> SchemaGuard.mismatch(backend.metadata()));
+        }
     }
 
     private AdminOptions adminOptions() throws IOException {

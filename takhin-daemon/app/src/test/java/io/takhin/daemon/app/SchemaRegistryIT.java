@@ -6,15 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.Endpoint;
 import io.takhin.common.admin.client.HttpAdminClient;
+import io.takhin.common.admin.schema.SchemaList;
+import io.takhin.common.admin.schema.SchemaMethods;
 import io.takhin.common.admin.security.AclAlter;
 import io.takhin.common.admin.security.SecurityAuthorize;
 import io.takhin.common.admin.security.SecurityMethods;
 import io.takhin.common.admin.security.UserLogin;
 import io.takhin.common.admin.security.UserPut;
+import io.takhin.common.admin.topic.TopicAlter;
+import io.takhin.common.error.ErrorCode;
+import io.takhin.common.error.TakhinException;
 import io.takhin.common.security.Acl;
 import io.takhin.common.security.Authorization;
+import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.harness.Polling;
 import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.harness.RegistryHttp;
@@ -88,6 +95,21 @@ class SchemaRegistryIT {
         // When another registry has the topic for a while
         try (var node = ProcessCluster.startSingle(directory, Map.of(LISTEN, "off"))) {
             assertNull(node.ready().schemaRegistry());
+            assertThrows(
+                    ExecutionException.class, () -> produce(node, "{}", "{}").get(60, TimeUnit.SECONDS));
+            assertEquals(
+                    ErrorCode.REFUSED,
+                    assertThrows(
+                                    TakhinException.class,
+                                    () -> node.call(1, SchemaMethods.LIST, new SchemaList.Request(false)))
+                            .error()
+                            .code());
+            node.await("a warning", () -> node.health(1).toString().contains("registry-off"));
+            node.call(
+                    1,
+                    AdminMethods.TOPIC_ALTER,
+                    new TopicAlter.Request("_schemas", Map.of(TopicState.PROTECTION, "false"), List.of(), false));
+            node.await("no warning", () -> !node.health(1).toString().contains("registry-off"));
             produce(
                             node,
                             "{'keytype':'SCHEMA','subject':'b','version':1,'magic':1}",

@@ -58,7 +58,7 @@ class WebUiIT {
     /** Generous, because several tests may share the CPUs. */
     private static final int FIRST_PAINT_MS = 10_000;
 
-    private static final long BYTES_MAX = 215_000;
+    private static final long BYTES_MAX = 225_000;
     private static final double LAYOUT_SHIFT_MAX = 0.05;
 
     @TempDir

@@ -7,6 +7,7 @@ import io.takhin.daemon.core.Outcome;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.ClusterControl;
+import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.core.metadata.MirrorChange;
 import io.takhin.daemon.core.metadata.SchemaValidation;
 import io.takhin.daemon.core.metadata.TopicState;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses the requests of clients that would damage {@code _schemas}, which mirrors and restores may write, and the
- * records that violate the schema validation of their topic. While the registry is off, it refuses only what needs the
- * registry.
+ * records that violate the schema validation of their topic. While the registry is off, it refuses what needs the
+ * registry, and writes to a topic that the registry has not released.
  */
 public final class SchemaGuard extends ForwardingBackend {
 
@@ -53,6 +54,14 @@ public final class SchemaGuard extends ForwardingBackend {
         return new SchemaGuard(backend, null);
     }
 
+    /** The warning of a node whose registry is off. */
+    public static Optional<String> mismatch(MetadataImage image) {
+        return image.topic(TopicNames.SCHEMAS)
+                .filter(TopicState::belongsToRegistry)
+                .map(_ -> "its schema registry is off, but the cluster uses one: topics with schema validation"
+                        + " refuse records here");
+    }
+
     private boolean isProtected(String topic) {
         return checks != null && topic.equals(TopicNames.SCHEMAS);
     }
@@ -69,7 +78,8 @@ public final class SchemaGuard extends ForwardingBackend {
         return CompletableFuture.completedFuture(Outcome.reject(
                 reason,
                 "topic " + TopicNames.SCHEMAS + " belongs to the built-in schema registry, and " + rule
-                        + "; to release it, set schemaRegistry.listen to off"));
+                        + "; to release it, turn the registry off on all nodes, and then set"
+                        + " deletion.protection=false"));
     }
 
     @Override
@@ -77,7 +87,7 @@ public final class SchemaGuard extends ForwardingBackend {
         var topic = request.origin() == AppendOrigin.CLIENT
                 ? backend.metadata().topic(partition.topicId()).orElse(null)
                 : null;
-        if (topic != null && isProtected(topic.name())) {
+        if (topic != null && (isProtected(topic.name()) || topic.belongsToRegistry())) {
             return refuse(Reason.INVALID_TOPIC, "can't be written by clients");
         }
         var demands = topic == null ? SchemaValidation.NONE : SchemaValidation.of(topic.configs());

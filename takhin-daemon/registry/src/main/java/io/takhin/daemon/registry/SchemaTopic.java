@@ -46,8 +46,15 @@ record SchemaTopic(Backend backend) implements SchemaLog {
      * The configs that the registry depends on. Tombstones stay for a century, because the record that a tombstone
      * deletes may be another registry's, whose key has other bytes and is therefore never compacted away.
      */
-    static final Map<String, String> CONFIGS =
-            Map.of("cleanup.policy", "compact", "delete.retention.ms", "3153600000000", "max.message.bytes", "8388608");
+    static final Map<String, String> CONFIGS = Map.of(
+            "cleanup.policy",
+            "compact",
+            "delete.retention.ms",
+            TopicState.REGISTRY_TOMBSTONE_MS,
+            TopicState.PROTECTION,
+            "true",
+            "max.message.bytes",
+            "8388608");
 
     private static final int PAGE_BYTES = 1 << 20;
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);

@@ -3,6 +3,7 @@ package io.takhin.daemon.core.metadata;
 import io.takhin.common.admin.topic.TopicDefinition;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.Rejection;
 import java.util.Collections;
 import java.util.List;
@@ -44,6 +45,9 @@ public record TopicState(
 
     /** The config with which a topic can be neither deleted nor trimmed. It is takhin's own, and has no default. */
     public static final String PROTECTION = "deletion.protection";
+
+    /** A century: how long the built-in schema registry keeps tombstones. */
+    public static final String REGISTRY_TOMBSTONE_MS = "3153600000000";
 
     /** Copies the collections. */
     public TopicState {
@@ -95,6 +99,16 @@ public record TopicState(
                         Rejection.Reason.POLICY_VIOLATION,
                         "topic " + name + " is protected against deletion: first set " + PROTECTION + "=false"))
                 : Optional.empty();
+    }
+
+    /**
+     * Whether this is {@code _schemas} with the protection that the built-in registry sets. While any node runs that
+     * registry, the protection can't be lifted for long.
+     */
+    public boolean belongsToRegistry() {
+        return name.equals(TopicNames.SCHEMAS)
+                && deletionRefusal().isPresent()
+                && REGISTRY_TOMBSTONE_MS.equals(configs.get("delete.retention.ms"));
     }
 
     /** A copy that is not mirrored. */

@@ -73,11 +73,21 @@ record Queries(RegistryStore store, Permissions permissions) {
         }
         var subject = version.key().subject();
         return new SchemaGet.Reply(
-                Conversions.shown(version, request.indented()),
+                Conversions.shown(version, request.indented() && isValid(image, version)),
                 image.level(subject),
                 image.versions(subject, false).stream()
                         .map(each -> each.key().number())
                         .toList());
+    }
+
+    /** Only its exact text finds a schema again that another registry has accepted, and this one can't parse. */
+    private boolean isValid(RegistryImage image, Version version) {
+        try {
+            var _ = store.parsing(parser -> parser.parse(image, version.source()));
+            return true;
+        } catch (RegistryException e) {
+            return false;
+        }
     }
 
     private static RegistryException unknown(String schema) {

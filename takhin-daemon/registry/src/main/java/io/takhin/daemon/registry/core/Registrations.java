@@ -133,7 +133,7 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
      */
     private Optional<Version> stored(Request request) {
         return image.versions(request.subject, false).reversed().stream()
-                .filter(version -> version.source().withoutRules().equals(request.source))
+                .filter(version -> version.source().isMeantBy(request.source))
                 .filter(version -> (request.id == 0 || request.id == version.id())
                         && (request.version == 0
                                 || request.version == version.key().number()))
@@ -269,8 +269,7 @@ public record Registrations(RegistryImage image, ParsedSchemas parser) {
                 .or(() -> {
                     var wanted = Optional.of(form.apply(candidate.parsed));
                     return versions.reversed().stream()
-                            .filter(version ->
-                                    version.source().withText("").withoutRules().equals(withoutText))
+                            .filter(version -> version.source().withText("").isMeantBy(withoutText))
                             .limit(PARSED_VERSIONS_MAX)
                             .filter(version -> parsed(version).map(form).equals(wanted))
                             .findFirst();

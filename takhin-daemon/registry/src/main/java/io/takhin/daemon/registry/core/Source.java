@@ -41,9 +41,11 @@ public record Source(
         return new Source(type, newText, references, metadata, ruleSet);
     }
 
-    /** As a client sends it that leaves it to the registry to keep the rules and their metadata. */
-    Source withoutRules() {
-        return ruleSet == null ? this : new Source(type, text, references, null, null);
+    /**
+     * Whether a client that has sent a schema means this one. It may leave the metadata and the rules to the registry.
+     */
+    boolean isMeantBy(Source sent) {
+        return equals(sent) || new Source(type, text, references, null, null).equals(sent);
     }
 
     /** The GUID, which for a schema without metadata is the one that Confluent's clients calculate. */

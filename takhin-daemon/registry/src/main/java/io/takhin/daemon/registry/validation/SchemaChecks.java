@@ -15,6 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -39,6 +42,10 @@ public final class SchemaChecks {
     private final ObjIntConsumer<TopicId> violations;
 
     private final Turns turns = new Turns();
+
+    /** One thread for each turn. A virtual thread would keep its carrier from the admin listener while it computes. */
+    private final ExecutorService workers = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("takhin-schema-decode").factory());
 
     private final Map<TopicId, Long> logged = new ConcurrentHashMap<>();
 
@@ -125,7 +132,16 @@ public final class SchemaChecks {
 
         private Inspection onCore(RegistryImage image) throws IOException {
             try (var turn = turns.take(topic.id())) {
-                return inspect(image, BatchFields.BYTES_MAX, turn);
+                return workers.submit(() -> inspect(image, BatchFields.BYTES_MAX, turn))
+                        .get();
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof IOException malformed) {
+                    throw malformed;
+                }
+                throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw RegistryException.Code.UNAVAILABLE.because("The node is stopping.");
             }
         }
 

@@ -29,6 +29,10 @@ final class Turns {
     /** Each paused check keeps a decompressed batch. */
     private static final int PAUSED_MAX = 4;
 
+    /** After this wait for a core, a few checks run without one. */
+    private static final int STUCK_MS = 100;
+
+    private final Semaphore spares = new Semaphore(PAUSED_MAX, true);
     private final Semaphore cores = new Semaphore(CORES, true);
     private final Semaphore paused = new Semaphore(PAUSED_MAX);
     private final Map<TopicId, Line> lines = new ConcurrentHashMap<>();
@@ -56,7 +60,7 @@ final class Turns {
                         : new Line(known.places, known.users + 1));
         var turn = new Turn(topic, line.places);
         try {
-            turn.hasPlace = acquire(line.places);
+            turn.hasPlace = require(line.places);
             turn.resume();
             return turn;
         } catch (RegistryException e) {
@@ -65,15 +69,20 @@ final class Turns {
         }
     }
 
-    private static boolean acquire(Semaphore permits) {
+    private static boolean acquire(Semaphore permits, long timeoutMs) {
         try {
-            if (permits.tryAcquire(WAIT_S_MAX, TimeUnit.SECONDS)) {
-                return true;
-            }
+            return permits.tryAcquire(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return false;
         }
-        throw Code.UNAVAILABLE.because("The node is busy checking other batches.");
+    }
+
+    private static boolean require(Semaphore permits) {
+        if (!acquire(permits, TimeUnit.SECONDS.toMillis(WAIT_S_MAX))) {
+            throw Code.UNAVAILABLE.because("The node is busy checking other batches.");
+        }
+        return true;
     }
 
     /** The permit to use a core. Used by one thread. */
@@ -83,6 +92,7 @@ final class Turns {
         private final Semaphore places;
         private boolean hasPlace;
         private boolean hasCore;
+        private boolean hasSpare;
         private long resumedNs;
         private long usedNs;
 
@@ -92,7 +102,12 @@ final class Turns {
         }
 
         private void resume() {
-            hasCore = acquire(cores);
+            // A single record can't be interrupted, so a core may be held for long.
+            hasCore = acquire(cores, STUCK_MS);
+            hasSpare = !hasCore && acquire(spares, 0);
+            if (!hasCore && !hasSpare) {
+                hasCore = require(cores);
+            }
             resumedNs = System.nanoTime();
         }
 
@@ -107,7 +122,7 @@ final class Turns {
             if (usedNs > TimeUnit.SECONDS.toNanos(CHECK_S_MAX)) {
                 throw new TooSlowException();
             }
-            if (cores.hasQueuedThreads() && paused.tryAcquire()) {
+            if (hasCore && cores.hasQueuedThreads() && paused.tryAcquire()) {
                 hasCore = false;
                 cores.release();
                 try {
@@ -122,6 +137,9 @@ final class Turns {
         public void close() {
             if (hasCore) {
                 cores.release();
+            }
+            if (hasSpare) {
+                spares.release();
             }
             if (hasPlace) {
                 places.release();

@@ -42,4 +42,15 @@ class TurnsTest {
             thread.join();
         }
     }
+
+    @Test
+    void aCheckThatNeverYieldsDoesNotStopOtherTopics() {
+        var turns = new Turns();
+        var taken = IntStream.range(0, 5)
+                .mapToObj(topic -> turns.take(new TopicId(1, topic)))
+                .toList();
+
+        assertEquals(5, taken.size());
+        taken.forEach(Turns.Turn::close);
+    }
 }
