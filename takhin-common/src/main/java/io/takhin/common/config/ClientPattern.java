@@ -101,6 +101,8 @@ public final class ClientPattern {
                 outer.push(chars);
                 chars = 0;
             } else if (next == ')' && !outer.isEmpty()) {
+                // A group takes memory itself, even an empty one.
+                chars++;
                 repeated = chars;
                 chars += outer.pop();
             } else if (next == '[') {

@@ -3,7 +3,10 @@ package io.takhin.common.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,5 +49,22 @@ class ClientPatternTest {
     void acceptsWhatCompiles(String regex) {
         assertEquals(Optional.empty(), ClientPattern.refusal(regex));
         assertEquals(regex, com.google.re2j.Pattern.compile(regex).pattern());
+    }
+
+    @Test
+    void acceptsNoExpressionThatCompilesToALargeProgram() {
+        var random = new Random(1);
+        var parts = List.of("", "a", "|", "()", "[a-z]", "\\b", "^", "(?:)", "a*");
+        for (int i = 0; i < 2000; i++) {
+            var regex = parts.get(random.nextInt(parts.size()));
+            for (int level = random.nextInt(6); level > 0; level--) {
+                int groups = 1 + random.nextInt(3) * random.nextInt(20);
+                regex = "(".repeat(groups) + regex + ")".repeat(groups) + "{"
+                        + (1 + random.nextInt(10) * random.nextInt(10)) + "}";
+            }
+            if (ClientPattern.refusal(regex).isEmpty()) {
+                assertTrue(com.google.re2j.Pattern.compile(regex).programSize() <= 5 * ClientPattern.CHARS_MAX, regex);
+            }
+        }
     }
 }

@@ -60,6 +60,10 @@ final class JsonPatterns {
     }
 
     private static Optional<java.util.regex.Pattern> backtracking(String pattern) {
+        // Repetitions of a group may loop without reading the text, where no step is counted.
+        if (ClientPattern.isTooLarge(pattern) && (pattern.contains("){") || pattern.contains("}{"))) {
+            return Optional.empty();
+        }
         try {
             return Optional.of(java.util.regex.Pattern.compile(ESCAPE.matcher(pattern)
                     .replaceAll(

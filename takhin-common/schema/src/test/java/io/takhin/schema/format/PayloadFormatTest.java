@@ -159,6 +159,14 @@ class PayloadFormatTest {
     }
 
     @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void evaluatesNoPatternThatRepeatsWithoutEnd() {
+        var format = parse(SchemaType.JSON, "{'pattern':'^((((){999}){999}){999}){999}$'}")
+                .payloads();
+        assertRefused("evaluate the pattern", () -> format.check(bytes("''"), 0));
+    }
+
+    @Test
     void keepsANegativeZero() {
         var format = parse(SchemaType.AVRO, "'double'").payloads();
         assertEquals("-0.0", decoded(format, format.encoder(null).apply(bytes("-0.0"))));

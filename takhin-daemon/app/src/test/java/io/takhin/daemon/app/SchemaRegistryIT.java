@@ -129,6 +129,34 @@ class SchemaRegistryIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void releasesItsTopicOnlyWhenItIsOffOnAllNodes() {
+        try (var cluster = new ProcessCluster(directory, 2)) {
+            // Given: only node 1 has the registry
+            var address = "127.0.0.1:" + cluster.ports(1).registry();
+            cluster.environment(Map.of(LISTEN, address));
+            cluster.startAgain(1, 1, 2);
+            cluster.environment(Map.of(LISTEN, "off"));
+            cluster.startAgain(2, 1, 2);
+            cluster.awaitReady();
+            cluster.await("a schema", () -> http.register(address, "a", 1).status() == 200);
+            var release = new TopicAlter.Request("_schemas", Map.of(TopicState.PROTECTION, "false"), List.of(), false);
+
+            // Then
+            var refusal = assertThrows(TakhinException.class, () -> cluster.call(2, AdminMethods.TOPIC_ALTER, release));
+            assertTrue(refusal.error().message().contains("another node still runs"), refusal::toString);
+
+            // When
+            cluster.terminate(1);
+            cluster.startAgain(1, 1, 2);
+            cluster.awaitReady();
+
+            // Then
+            assertTrue(cluster.call(2, AdminMethods.TOPIC_ALTER, release).changed());
+        }
+    }
+
     private static Future<?> produce(ProcessCluster node, String key, String value) {
         var config = Map.<String, Object>of("bootstrap.servers", node.kafka(1), "compression.type", "gzip");
         try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {

@@ -87,6 +87,19 @@ record LeaderForwarding(Backend backend, SchemaApi local) implements SchemaApi {
         }
     }
 
+    /** Whether any other node answers a request for the registry. */
+    static CompletableFuture<Boolean> isServedElsewhere(Backend backend) {
+        var request = RecordJson.toBytes(new Forwarded("GET", "/", "", "", Caller.ANONYMOUS, "127.0.0.1", List.of()));
+        return backend.nodes().stream()
+                .filter(node -> node.id() != backend.nodeId())
+                .map(node -> backend.peers()
+                        .call(node.id(), PeerLink.Adapter.REGISTRY, ByteBuffer.wrap(request))
+                        .handle((_, failure) -> failure == null))
+                .reduce(
+                        CompletableFuture.completedFuture(false),
+                        (one, other) -> one.thenCombine(other, Boolean::logicalOr));
+    }
+
     private OptionalInt leader() {
         var topic = backend.metadata().topic(TopicNames.SCHEMAS).orElse(null);
         return topic != null

@@ -58,8 +58,8 @@ public final class SchemaGuard extends ForwardingBackend {
     public static Optional<String> mismatch(MetadataImage image) {
         return image.topic(TopicNames.SCHEMAS)
                 .filter(TopicState::belongsToRegistry)
-                .map(_ -> "its schema registry is off, but the cluster uses one: topics with schema validation"
-                        + " refuse records here");
+                .map(_ -> "the schema registry is off on this node, but the cluster uses one: topics with schema"
+                        + " validation refuse records here");
     }
 
     private boolean isProtected(String topic) {
@@ -149,6 +149,16 @@ public final class SchemaGuard extends ForwardingBackend {
                 && change.mirror() == null
                 && SchemaValidation.of(change.set()).isOn()) {
             return needsRegistry(topic);
+        }
+        if (checks == null
+                && backend.metadata()
+                        .topic(topic)
+                        .filter(TopicState::belongsToRegistry)
+                        .isPresent()) {
+            return LeaderForwarding.isServedElsewhere(backend)
+                    .thenCompose(served -> served
+                            ? refuse(Reason.POLICY_VIOLATION, "another node still runs the registry")
+                            : backend.alterConfigs(topic, change, options));
         }
         if (isProtected(topic) && change.mirror() == null) {
             for (var required : SchemaTopic.CONFIGS.entrySet()) {

@@ -103,7 +103,7 @@ public record TopicState(
 
     /**
      * Whether this is {@code _schemas} with the protection that the built-in registry sets. While any node runs that
-     * registry, the protection can't be lifted for long.
+     * registry, the protection can't be lifted.
      */
     public boolean belongsToRegistry() {
         return name.equals(TopicNames.SCHEMAS)
