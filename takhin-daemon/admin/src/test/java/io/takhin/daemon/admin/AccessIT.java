@@ -71,7 +71,14 @@ class AccessIT {
             "login",
             "oidc.describe",
             "oidc.login",
-            "security.join");
+            "security.join",
+            // The registry, which is off here, checks the permissions on subjects: see PermissionsIT.
+            "schema.list",
+            "schema.get",
+            "schema.check",
+            "schema.diff",
+            "schema.register",
+            "schema.delete");
 
     private static final long FAR_MS = Long.MAX_VALUE / 2;
 
