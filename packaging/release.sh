@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes a release from a clean main, without publishing it. docs/releasing.md explains the steps.
-#   packaging/release.sh VERSION NEXT     for example 0.2.0 0.3.0
+#   packaging/release.sh VERSION NEXT     for example 0.3.0 0.4.0
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)

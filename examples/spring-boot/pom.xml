@@ -15,7 +15,7 @@
 
   <properties>
     <java.version>17</java.version>
-    <takhin.version>0.2.0-SNAPSHOT</takhin.version>
+    <takhin.version>0.3.0-SNAPSHOT</takhin.version>
     <takhin.program/>
   </properties>
 

@@ -6,7 +6,7 @@
 # For a schema registry at http://127.0.0.1:8081, and at node1:8081 for containers, set TAKHIN_SCHEMA_REGISTRY_LISTEN=0.0.0.0 before "up".
 # There is neither TLS nor authentication, which is right for development only: see docs/security.md.
 x-node: &node
-  image: ${TAKHIN_IMAGE:-takhin:0.2.0}
+  image: ${TAKHIN_IMAGE:-takhin:0.3.0}
   restart: on-failure
   stop_grace_period: 2m
 x-environment: &environment

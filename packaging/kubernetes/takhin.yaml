@@ -75,7 +75,7 @@ spec:
             matchLabels: {app.kubernetes.io/name: takhin, app.kubernetes.io/instance: takhin}
       containers:
         - name: takhin
-          image: takhin:0.2.0
+          image: takhin:0.3.0
           imagePullPolicy: IfNotPresent
           command: [/bin/sh, -c]
           args:

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.takhin</groupId>
     <artifactId>takhin-daemon</artifactId>
-    <version>0.2.0-SNAPSHOT</version>
+    <version>0.3.0-SNAPSHOT</version>
   </parent>
   <artifactId>takhin-core</artifactId>
   <name>takhin-core</name>

@@ -1,5 +1,5 @@
 # The image that packaging/build.sh oci builds, in a registry of yours.
-image: takhin:0.2.0
+image: takhin:0.3.0
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 #  - name: registry-login
