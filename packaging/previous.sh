@@ -1,15 +1,18 @@
 #!/usr/bin/env bash
-# Builds the previous release from its tag and prints its class path, for tests that run both releases together.
-# That is the highest tag vMAJOR.MINOR.PATCH before HEAD. Exits 3 if there is none.
-# The jars are kept in the user's cache, for all clones.
+# Builds an earlier version of takhin and prints its class path, for tests that run it beside this one.
+#   packaging/previous.sh            the previous release: the highest tag vMAJOR.MINOR.PATCH before HEAD, or else the first release
+#   packaging/previous.sh COMMIT     that commit
+# The jars are kept in the user's cache, for all clones. It fails in a clone that lacks the commit.
 set -euo pipefail
 
+first_release=49af00b69 # it has no tag
+
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-tag=$(git -C "$root" tag --merged HEAD --no-contains HEAD --sort=version:refname 2>/dev/null | grep -Ex 'v[0-9]+\.[0-9]+\.[0-9]+' | tail -n 1) || {
-  echo 'There is no previous release: this clone has no release tag before HEAD.' >&2
-  exit 3
+version=${1:-$(git -C "$root" tag --merged HEAD --no-contains HEAD --sort=version:refname | grep -Ex 'v[0-9]+\.[0-9]+\.[0-9]+' | tail -n 1 || echo $first_release)}
+commit=$(git -C "$root" rev-parse -q --verify "$version^{commit}") || {
+  echo "This clone does not have $version, which the tests of upgrades need: run git fetch --unshallow --tags" >&2
+  exit 1
 }
-commit=$(git -C "$root" rev-parse "$tag^{commit}")
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/takhin/releases
 jars=$cache/$commit
 mkdir -p "$cache"
@@ -17,7 +20,7 @@ exec 9>"$jars.lock"
 flock 9
 
 if [[ ! -d $jars ]]; then
-  printf 'Building release %s from commit %s ...\n' "$tag" "${commit:0:12}" >&2
+  printf 'Building takhin at %s ...\n' "$version" >&2
   build=$(mktemp -d "$jars.XXXX")
   trap 'rm -rf "$build"' EXIT
   git -C "$root" archive "$commit" | tar -x -C "$build"

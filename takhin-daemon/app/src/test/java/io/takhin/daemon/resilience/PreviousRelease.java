@@ -1,42 +1,47 @@
 package io.takhin.daemon.resilience;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.takhin.daemon.JavaCommand;
 import io.takhin.testing.Clone;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The release before this one, built from its tag. */
+/** Earlier versions of takhin, built from the clone's history. A test fails if its version can't be built. */
 public final class PreviousRelease {
-
-    /** Tests run in their module's directory. */
-    private static final Path BUILD = Clone.file("packaging/previous.sh");
-
-    private static final int NO_RELEASE = 3;
 
     private PreviousRelease() {}
 
-    /**
-     * The command that runs its {@code takhin serve}; flags are to be added. Builds the release first, unless that was
-     * done, and skips the test if there is none.
-     */
+    /** The command that runs {@code takhin serve} of the release before this one; flags are to be added. */
     public static List<String> serve() throws IOException, InterruptedException {
-        var build = new ProcessBuilder(BUILD.toString())
+        var command = program();
+        command.add("serve");
+        return command;
+    }
+
+    /** The command that runs the release before this one; arguments are to be added. */
+    public static List<String> program() throws IOException, InterruptedException {
+        return build(List.of());
+    }
+
+    /** The command that runs the program of a commit; arguments are to be added. */
+    public static List<String> program(String commit) throws IOException, InterruptedException {
+        return build(List.of(commit));
+    }
+
+    private static List<String> build(List<String> arguments) throws IOException, InterruptedException {
+        var script = new ArrayList<>(List.of(Clone.file("packaging/previous.sh").toString()));
+        script.addAll(arguments);
+        var build = new ProcessBuilder(script)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         var classPath = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         assertTrue(build.waitFor(1, TimeUnit.MINUTES), "previous.sh does not end");
-        if (build.exitValue() == NO_RELEASE) {
-            abort("there is no previous release: this clone has no release tag before HEAD");
-        }
-        assertTrue(build.exitValue() == 0, "the previous release can not be built");
-        var command = JavaCommand.of(classPath, "io.takhin.cli.Main", "-Xmx384m");
-        command.add("serve");
-        return command;
+        assertEquals(0, build.exitValue(), () -> script + " could not build that version");
+        return JavaCommand.of(classPath, "io.takhin.cli.Main", "-Xmx384m");
     }
 }
