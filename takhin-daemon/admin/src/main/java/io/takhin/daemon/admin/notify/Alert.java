@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
  * @param key the same for as long as the problem lasts, on every node: its code, and after a space its node or consumer
  *     group
  */
-record Alert(String key, boolean isWarning, String message, String nextStep) {
-    static final String LAG = "consumer-lag";
+public record Alert(String key, boolean isWarning, String message, String nextStep) {
+    /** The code for the lag of a consumer group, which is not a problem of the health. */
+    public static final String LAG = "consumer-lag";
 
     private static final Pattern NODE = Pattern.compile("node (\\d+)\\b");
 

@@ -15,7 +15,7 @@ public record RedeliveryBackoff(long firstMs, long maxMs) {
     static final String MAX = "share.redelivery.backoff.max.ms";
 
     /** The documentation of the configs, by name. */
-    static final Map<String, String> CONFIGS = Map.of(
+    public static final Map<String, String> CONFIGS = Map.of(
             FIRST, "How long a record that was released, or whose lock has expired, is not delivered again.",
             MAX, "The limit up to which the back-off doubles with each delivery. By default it does not grow.");
 
