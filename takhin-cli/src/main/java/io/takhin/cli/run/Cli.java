@@ -17,6 +17,7 @@ import io.takhin.common.error.Causes;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.error.UnsupportedLevelException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,12 @@ public final class Cli {
             return ExitCode.INTERRUPTED;
         } catch (IOException e) {
             return ioFailed(e, globals);
+        } catch (UnsupportedLevelException e) {
+            return failed(
+                    TakhinException.of(ErrorCode.REFUSED, Causes.text(e), e)
+                            .withHint("install the release that the node last ran with"),
+                    globals,
+                    form);
         } catch (RuntimeException e) {
             return failed(internal(e), globals, form);
         }

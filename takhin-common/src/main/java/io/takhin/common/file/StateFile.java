@@ -1,5 +1,6 @@
 package io.takhin.common.file;
 
+import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isOwn whether a record belongs in this file. A copy with a foreign record counts as damaged, as does a copy
  *     that was written under another file name. Null accepts all records
- * @param <T> the record; unknown members are ignored when it is read
+ * @param <T> the record
  */
 public record StateFile<T extends Record>(
         Path path, Class<T> type, @Nullable Predicate<T> isOwn) {
@@ -58,8 +60,25 @@ public record StateFile<T extends Record>(
      * Reads the record without changing anything; empty if neither copy exists.
      *
      * @throws DamagedFileException if no copy is intact
+     * @throws UnsupportedLevelException if a newer release has written a record that this one can't read whole
      */
     public Optional<T> read() throws IOException {
+        return read(json -> RecordJson.readStored(json, type, path));
+    }
+
+    /**
+     * Like {@link #read}, but ignores the members that the record lacks. It is for callers that need only a part of the
+     * file, such as its version, and that do not write the record back.
+     */
+    public Optional<T> readPart() throws IOException {
+        return read(this::part);
+    }
+
+    private T part(byte[] json) {
+        return RecordJson.read(json, type, RecordJson.Unknown.IGNORE);
+    }
+
+    private Optional<T> read(Function<byte[], T> parser) throws IOException {
         if (!exists()) {
             return Optional.empty();
         }
@@ -67,12 +86,12 @@ public record StateFile<T extends Record>(
         if (newest.sequence == 0) {
             throw new DamagedFileException(path, "and its copy are damaged");
         }
-        return Optional.of(parse(newest.json));
+        return Optional.of(parse(newest.json, parser));
     }
 
-    private T parse(String json) throws DamagedFileException {
+    private T parse(String json, Function<byte[], T> parser) throws DamagedFileException {
         try {
-            return RecordJson.read(json.getBytes(StandardCharsets.UTF_8), type, RecordJson.Unknown.IGNORE);
+            return parser.apply(json.getBytes(StandardCharsets.UTF_8));
         } catch (JsonFormatException e) {
             var damaged = new DamagedFileException(path, "has unexpected content (" + e.getMessage() + ")");
             damaged.initCause(e);
@@ -128,7 +147,7 @@ public record StateFile<T extends Record>(
             var found = FORMAT.matcher(new String(DurableFiles.read(file), StandardCharsets.UTF_8));
             if (found.matches()
                     && found.group(1).equals(checksum(found.group(2)))
-                    && (isOwn == null || isOwn.test(parse(found.group(4))))) {
+                    && (isOwn == null || isOwn.test(parse(found.group(4), this::part)))) {
                 return new Copy(file, Long.parseLong(found.group(3)), found.group(4));
             }
         }

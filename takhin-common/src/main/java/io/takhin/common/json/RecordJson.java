@@ -7,6 +7,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.io.JsonEOFException;
+import io.takhin.common.error.Causes;
+import io.takhin.common.error.UnsupportedLevelException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -136,6 +138,22 @@ public final class RecordJson {
             throw new JsonFormatException("$", "invalid JSON: " + problem(e) + where, e);
         } catch (IOException e) {
             throw new JsonFormatException("$", "invalid JSON: the text is not UTF-8", e);
+        }
+    }
+
+    /**
+     * Reads an entry or a file whose checksum is valid. Its writer could read it, so JSON that does not match the type
+     * is not damaged: it comes from a newer release. Reading only its known members would silently change its meaning.
+     *
+     * @param what names the entry or file in the message
+     * @throws UnsupportedLevelException if it does not match the type
+     * @throws JsonFormatException if it is not JSON, which no release writes
+     */
+    public static <T> T readStored(byte[] json, Class<T> type, Object what) {
+        try {
+            return read(json, type, Unknown.REFUSE);
+        } catch (JsonFormatException e) {
+            throw e.getCause() instanceof IOException ? e : UnsupportedLevelException.of(what, Causes.text(e));
         }
     }
 

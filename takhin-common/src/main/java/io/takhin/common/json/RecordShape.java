@@ -71,6 +71,11 @@ public record RecordShape(Class<?> type, Constructor<?> constructor, List<Compon
             return RecordShape.doc(declaration);
         }
 
+        /** The feature level that introduced the component, see {@link Since}; 0 for the first. */
+        public int level() {
+            return RecordLevel.declared(declaration);
+        }
+
         /** The component's value in a record. */
         public @Nullable Object of(Object record) {
             try {

@@ -3,6 +3,7 @@ package io.takhin.daemon.resilience;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.takhin.common.json.Since;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
 import io.takhin.daemon.core.FeatureLevel;
@@ -21,7 +22,7 @@ import javax.tools.ToolProvider;
 /**
  * A release after this one, with the next feature level: this build with a few sources changed. At that level a request
  * for producer ids leads to a command that this release does not have and to a new component of one that it has, and
- * blocks of ids are decided by another rule.
+ * blocks of ids are decided by another rule. Trims have a new component too.
  */
 public final class NextRelease {
 
@@ -32,6 +33,7 @@ public final class NextRelease {
 
     private static final String LEVEL = String.valueOf(FeatureLevel.NEWEST);
     private static final String NEXT = String.valueOf(FeatureLevel.NEWEST + 1);
+    private static final String SINCE = "@" + Since.class.getName() + "(" + NEXT + ")";
 
     private static final String CORE = "io/takhin/daemon/core/";
 
@@ -64,17 +66,28 @@ public final class NextRelease {
         var release = new NextRelease();
         release.raiseLevel();
         release.addCommand();
+        release.addComponentToTrims();
         release.allocateIdsSingly();
         return release;
     }
 
     private void raiseLevel() throws IOException {
         change(CORE + "FeatureLevel.java", "int NEWEST = " + LEVEL + ";", "int NEWEST = " + NEXT + ";");
-        change(CORE + "metadata/CommandLevels.java", "return switch (command) {", """
-            return switch (command) {
-            case MetadataCommand.AllocateProducerIds allocate when allocate.reason() != null -> FeatureLevel.NEWEST;
-            case MetadataCommand.SkipProducerIds skip -> FeatureLevel.NEWEST;
-            """);
+    }
+
+    /** Its writers forget to check the level, so only the leader's check keeps it from the nodes of this release. */
+    private void addComponentToTrims() throws IOException {
+        change(
+                CORE + "replica/DataCommand.java",
+                "record Trim(TopicId id, int partition, long beforeOffset) implements DataCommand {}",
+                """
+                record Trim(TopicId id, int partition, long beforeOffset, SINCE @Nullable String reason)
+                        implements DataCommand {
+                    public Trim(TopicId id, int partition, long beforeOffset) {
+                        this(id, partition, beforeOffset, "asked");
+                    }
+                }
+                """.replace("SINCE", SINCE));
     }
 
     private void addCommand() throws IOException {
@@ -82,13 +95,13 @@ public final class NextRelease {
                 CORE + "metadata/MetadataCommand.java",
                 "record AllocateProducerIds(int count) implements MetadataCommand {}",
                 """
-                record AllocateProducerIds(int count, @Nullable String reason) implements MetadataCommand {
+                record AllocateProducerIds(int count, SINCE @Nullable String reason) implements MetadataCommand {
                     public AllocateProducerIds(int count) {
                         this(count, null);
                     }
                 }
-                record SkipProducerIds(int count) implements MetadataCommand {}
-                """);
+                SINCE record SkipProducerIds(int count) implements MetadataCommand {}
+                """.replace("SINCE", SINCE));
         change(
                 CORE + "metadata/MetadataMachine.java",
                 "case AllocateProducerIds(var count) -> allocate(image, count);",

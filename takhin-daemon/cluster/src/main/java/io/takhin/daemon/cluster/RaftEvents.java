@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +124,15 @@ final class RaftEvents implements RaftGroupEvents {
         closing.set(true);
         // On its own thread: closing waits for the calling thread, which applies entries.
         Thread.ofPlatform().name("takhin-unsupported").start(started().close);
-        faults.unsupported(reason);
+        faults.unsupported(reason + releasesOfOthers());
+    }
+
+    /** An entry need not name its release, but one of the other members has written it. */
+    private String releasesOfOthers() {
+        return started().member.monitor().statuses().stream()
+                .map(status -> "; node " + status.nodeId() + " runs " + status.version())
+                .sorted()
+                .collect(Collectors.joining());
     }
 
     @Override

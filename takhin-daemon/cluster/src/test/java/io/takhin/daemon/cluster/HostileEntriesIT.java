@@ -145,14 +145,9 @@ class HostileEntriesIT {
                 "a config that no log can use",
                 new Attack(metadata, MetadataGroup.toBytes(broken), Reason.INVALID_CONFIG));
         attacks.put(
-                "an unknown member",
-                new Attack(
-                        metadata,
-                        bytes("{\"type\":\"allocateProducerIds\",\"count\":1,\"reason\":\"x\"}"),
-                        Reason.INVALID_REQUEST));
-        attacks.put(
-                "a command without components",
-                new Attack(metadata, bytes("{\"deleteTopic\":{}}"), Reason.INVALID_REQUEST));
+                "a command that is cut off",
+                new Attack(metadata, bytes("{\"type\":\"allocateProducerIds\",\"count\":1"), Reason.INVALID_REQUEST));
+        attacks.put("a command that is not JSON", new Attack(metadata, bytes("deleteTopic"), Reason.INVALID_REQUEST));
         attacks.put(
                 "a record that fills the heap",
                 new Attack(

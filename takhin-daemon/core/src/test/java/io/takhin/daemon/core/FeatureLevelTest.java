@@ -2,12 +2,15 @@ package io.takhin.daemon.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.error.UnsupportedLevelException;
-import io.takhin.daemon.core.metadata.CommandLevels;
+import io.takhin.common.json.Since;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.security.SecurityChange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class FeatureLevelTest {
@@ -17,7 +20,40 @@ class FeatureLevelTest {
 
     @Test
     void aLogWithoutALevelAcceptsTheCommandsOfTheOldestOne() {
-        assertTrue(CommandLevels.allows(FeatureLevel.UNSET, DELETE_USER));
+        assertEquals(Optional.empty(), FeatureLevel.refusal(FeatureLevel.UNSET, DELETE_USER));
+    }
+
+    enum Kind {
+        OLD,
+        @Since(3)
+        NEW
+    }
+
+    @Since(4)
+    record Added() {}
+
+    record Command(
+            @Since(2) @Nullable String reason,
+            Map<String, List<Kind>> kinds,
+            @Nullable Added added) {}
+
+    @Test
+    void aCommandNeedsTheHighestLevelOfWhatItContains() {
+        var old = Map.of("a", List.of(Kind.OLD));
+
+        assertEquals(1, FeatureLevel.of(new Command(null, old, null)));
+        assertEquals(2, FeatureLevel.of(new Command("set", old, null)));
+        assertEquals(3, FeatureLevel.of(new Command("set", Map.of("a", List.of(Kind.OLD, Kind.NEW)), null)));
+        assertEquals(4, FeatureLevel.of(new Command(null, old, new Added())));
+    }
+
+    @Test
+    void refusesACommandOnlyBelowItsLevel() {
+        assertEquals(
+                Optional.of(
+                        "this needs feature level 3, but the cluster is at 2: raise it with takhin cluster upgrade"),
+                FeatureLevel.refusal(2, Kind.NEW));
+        assertEquals(Optional.empty(), FeatureLevel.refusal(3, Kind.NEW));
     }
 
     @Test

@@ -77,7 +77,7 @@ record CommandFrame(long index, List<MetadataCommand> commands) {
         var json = new byte[frame.limit() - HEADER_BYTES];
         frame.get(HEADER_BYTES, json);
         try {
-            var body = RecordJson.read(json, Body.class, RecordJson.Unknown.REFUSE);
+            var body = RecordJson.readStored(json, Body.class, "the command log");
             return new CommandFrame(frame.getLong(INDEX_AT), body.commands());
         } catch (JsonFormatException e) {
             throw new IOException("commands that this version of takhin can't read: " + e.getMessage(), e);

@@ -88,7 +88,7 @@ record MetadataSnapshotFile(Path path, long index) {
             }
             var events = new ArrayList<MetadataEvent>(header.events());
             for (int at = headerBytes; at < content.length; at = lineEnd(content, at) + 1) {
-                events.add(RecordJson.read(line(content, at), MetadataEvent.class, RecordJson.Unknown.REFUSE));
+                events.add(RecordJson.readStored(line(content, at), MetadataEvent.class, path));
             }
             return new Snapshot(index, MetadataImage.EMPTY.with(events));
         } catch (JsonFormatException e) {

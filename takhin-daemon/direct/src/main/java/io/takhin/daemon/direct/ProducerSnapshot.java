@@ -1,5 +1,6 @@
 package io.takhin.daemon.direct;
 
+import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.file.Checksums;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.json.JsonFormatException;
@@ -142,9 +143,9 @@ public record ProducerSnapshot(Path file) {
             if (Checksums.crc32c(json) != expected) {
                 throw new IOException("invalid checksum");
             }
-            var content = RecordJson.read(json, Content.class, RecordJson.Unknown.IGNORE);
-            if (content.version() != VERSION) {
-                throw new IOException("unsupported version " + content.version());
+            var content = RecordJson.readStored(json, Content.class, file);
+            if (content.version() > VERSION) {
+                throw UnsupportedLevelException.of(file, "format " + content.version());
             }
             var states = new HashMap<PartitionId, PartitionState>();
             for (var worker : content.workers()) {

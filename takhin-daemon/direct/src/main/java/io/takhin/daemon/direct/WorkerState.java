@@ -59,7 +59,13 @@ final class WorkerState {
     }
 
     private DataGroupImage with(DirectPartition partition) {
-        return image.has(partition.id()) ? image : image.with(partition.topic(), 0);
+        return image.has(partition.id()) ? raised() : raised().with(partition.topic(), 0);
+    }
+
+    /** The image at the node's feature level, which may have been raised since the last change. */
+    private DataGroupImage raised() {
+        int level = ports.store().image().featureLevel();
+        return image.featureLevel() < level ? image.at(level) : image;
     }
 
     /** Validates, decides and writes an append. Readers do not see the records yet. */
@@ -118,7 +124,7 @@ final class WorkerState {
 
     /** Applies a command of {@link DataMaintenance}. Returns the partitions whose start offset has advanced. */
     List<DirectPartition> apply(DataCommand command) {
-        var applied = DataMachine.command(image, 0, command);
+        var applied = DataMachine.command(raised(), 0, command);
         var trimmed = new ArrayList<DirectPartition>();
         for (var effect : applied.effects()) {
             if (effect instanceof LogEffect.Trim(var id, var start)) {

@@ -38,10 +38,15 @@ final class PeerChannel implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
 
     /**
-     * The first bytes of a connection; the last byte is the protocol version. Raise it with every change of messages,
-     * entries or snapshots that has no feature level.
+     * The first bytes of a connection; the last byte is the protocol version. A node sends the oldest version that it
+     * accepts, so that earlier releases accept its connections too. New messages need a feature level, not a version.
      */
     static final long PREFACE = 0x7461_6B68_696E_000EL;
+
+    /**
+     * The newest version that this release accepts. A version is sent only by releases after the first to accept it.
+     */
+    private static final long NEWEST_PREFACE = 0x7461_6B68_696E_000EL;
 
     /**
      * Maximum size of a frame. It is twice the maximum size of an append request, and also limits the largest answer.
@@ -195,7 +200,7 @@ final class PeerChannel implements AutoCloseable {
             accepted.waitingSinceNanos = PeerTimer.now();
             long preface = ByteBuffer.wrap(accepted.read(Long.BYTES)).getLong();
 
-            if (preface != PREFACE) {
+            if (preface < PREFACE || preface > NEWEST_PREFACE) {
                 accepted.write(() -> accepted.out.write(PortKind.raftAnswer(preface)));
                 throw new PeerProtocolException(mismatch(preface));
             }
@@ -221,8 +226,11 @@ final class PeerChannel implements AutoCloseable {
         if (preface >>> Byte.SIZE != PREFACE >>> Byte.SIZE) {
             return "not a node of takhin";
         }
-        return "a node of " + (preface > PREFACE ? "a newer" : "an earlier") + " build of takhin (protocol "
-                + (preface & 0xFF) + ", expected " + (PREFACE & 0xFF) + "): run the same build on all nodes";
+        return preface > NEWEST_PREFACE
+                ? "a node of a newer release of takhin (protocol " + (preface & 0xFF) + ", expected at most "
+                        + (NEWEST_PREFACE & 0xFF) + "): install that release on this node"
+                : "a node of an earlier build of takhin (protocol " + (preface & 0xFF) + ", expected at least "
+                        + (PREFACE & 0xFF) + "): it can't be a member of this cluster";
     }
 
     /** The identity of the connecting node. Only a connection that this node has accepted has one. */

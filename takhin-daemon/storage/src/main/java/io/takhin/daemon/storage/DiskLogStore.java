@@ -1,5 +1,6 @@
 package io.takhin.daemon.storage;
 
+import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
@@ -282,6 +283,11 @@ public final class DiskLogStore implements ReplicaStore {
             }
             progress.opened(done.incrementAndGet(), due.size());
         });
+        for (var failure : failures.values()) {
+            if (failure instanceof UnsupportedLevelException newer) {
+                throw newer;
+            }
+        }
         if (parts.table().size()
                 > logs.values().stream()
                         .filter(slot -> slot.rests() && slot.offsets().endOffset() > 0)

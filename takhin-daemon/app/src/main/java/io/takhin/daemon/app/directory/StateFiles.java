@@ -47,7 +47,7 @@ public final class StateFiles {
      */
     public static void require(Path data) throws IOException {
         for (var name : ESSENTIAL) {
-            var _ = Marker.at(data.resolve(name)).read();
+            var _ = Marker.at(data.resolve(name)).readPart();
         }
         var unexplained = raftGroups(data);
         var identity = NodeIdentity.of(data).orElse(null);

@@ -1,7 +1,5 @@
 package io.takhin.daemon.cluster.apply;
 
-import io.takhin.common.error.Causes;
-import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
 import io.takhin.daemon.core.Outcome;
@@ -141,20 +139,13 @@ public final class DataGroup implements ClusterMachine, NodeClaims.Claimant {
     /** Reads the image of a snapshot. */
     public static DataGroupImage imageOf(byte[] body) {
         LevelMark.check(body);
-        return RecordJson.read(body, DataSnapshot.class, RecordJson.Unknown.IGNORE)
+        return RecordJson.readStored(body, DataSnapshot.class, "the snapshot of a data group")
                 .image();
     }
 
     @Override
     public Optional<Rejection> problem(ByteBuffer entry) {
-        try {
-            return Optional.ofNullable(
-                            DataMachine.apply(image, 0, 0, entry.duplicate()).fault())
-                    .map(fault -> new Rejection(
-                            Reason.INVALID_REQUEST, "not an entry of a data group: " + Causes.text(fault)));
-        } catch (UnsupportedLevelException e) {
-            return Optional.of(new Rejection(Reason.INVALID_REQUEST, Causes.text(e)));
-        }
+        return DataMachine.problem(image, entry);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.takhin.daemon.cluster.apply;
 import io.takhin.common.error.Causes;
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.json.RecordJson;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.metadata.Decision;
@@ -93,7 +94,9 @@ public final class MetadataGroup implements ClusterMachine {
         try {
             var command = read(entry.duplicate());
             MetadataMachine.decide(newest.image, command);
-            return configProblem(command).map(problem -> new Rejection(Reason.INVALID_CONFIG, problem));
+            return FeatureLevel.refusal(newest.image.featureLevel(), command)
+                    .map(problem -> new Rejection(Reason.INVALID_REQUEST, problem))
+                    .or(() -> configProblem(command).map(problem -> new Rejection(Reason.INVALID_CONFIG, problem)));
         } catch (RuntimeException e) {
             return Optional.of(new Rejection(Reason.INVALID_REQUEST, "not a command: " + Causes.text(e)));
         }
@@ -118,7 +121,7 @@ public final class MetadataGroup implements ClusterMachine {
     private static MetadataCommand read(ByteBuffer entry) {
         var json = new byte[entry.remaining()];
         entry.get(json);
-        return RecordJson.read(json, MetadataCommand.class, RecordJson.Unknown.REFUSE);
+        return RecordJson.readStored(json, MetadataCommand.class, "the entry");
     }
 
     @Override
@@ -265,12 +268,16 @@ public final class MetadataGroup implements ClusterMachine {
     /**
      * Returns the image after an entry, without storing it. Returns {@code image} unchanged if the entry is refused or
      * invalid.
+     *
+     * @throws UnsupportedLevelException if the entry is of a newer release
      */
     public static MetadataImage after(MetadataImage image, ByteBuffer entry) {
         try {
             return MetadataMachine.decide(image, read(entry.duplicate())) instanceof Decision.Accepted(var events)
                     ? image.with(events)
                     : image;
+        } catch (UnsupportedLevelException e) {
+            throw e;
         } catch (RuntimeException e) {
             return image;
         }
@@ -278,13 +285,13 @@ public final class MetadataGroup implements ClusterMachine {
 
     /** The metadata in the body of a snapshot. */
     public static MetadataImage imageOf(byte[] body) {
-        return MetadataImage.EMPTY.with(
-                RecordJson.read(body, Content.class, RecordJson.Unknown.REFUSE).events());
+        LevelMark.check(body);
+        return MetadataImage.EMPTY.with(RecordJson.readStored(body, Content.class, "the snapshot of the metadata")
+                .events());
     }
 
     @Override
     public void load(long index, byte[] body) {
-        LevelMark.check(body);
         var image = imageOf(body);
         if (store.appliedIndex() != index || !store.image().equals(image)) {
             store.reset(index, image);

@@ -12,7 +12,6 @@ import io.takhin.daemon.cluster.propose.LargeEntries;
 import io.takhin.daemon.cluster.propose.Peers;
 import io.takhin.daemon.cluster.propose.Proposer;
 import io.takhin.daemon.core.Outcome;
-import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
 import io.takhin.daemon.core.placement.Voters;
 import io.takhin.daemon.core.replica.AppendEntry;
@@ -20,6 +19,7 @@ import io.takhin.daemon.core.replica.AppendOrigin;
 import io.takhin.daemon.core.replica.AppendReply;
 import io.takhin.daemon.core.replica.Appended;
 import io.takhin.daemon.core.replica.BatchHeader;
+import io.takhin.daemon.core.replica.DataMachine;
 import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.log.ReplicaLog.Validated;
 import io.takhin.raft.RaftMember;
@@ -135,7 +135,7 @@ public final class DataGroupMember extends RaftGroupMember<DataGroup> {
         }
         var refusal = batches.origin() == AppendOrigin.CLIENT
                 ? producers.refusal(machine().image(), partition, batches.batches())
-                : Optional.<Rejection>empty();
+                : DataMachine.levelRefusal(machine().image(), batches.origin());
         return refusal.isPresent() ? refused(refusal.get()) : proposer.append(partition, batches, more);
     }
 

@@ -48,7 +48,7 @@ public final class NodeFiles {
         var peers = new StateFile<>(directory.resolve(PEERS), Peers.class);
         try {
             return peers.exists()
-                    ? peers.read().orElseThrow().alone()
+                    ? peers.readPart().orElseThrow().alone()
                     : NodeIdentity.of(directory)
                             .map(identity -> identity.initialVoters().size() == 1)
                             .orElse(true);

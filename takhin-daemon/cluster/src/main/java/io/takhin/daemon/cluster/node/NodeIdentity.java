@@ -2,6 +2,7 @@ package io.takhin.daemon.cluster.node;
 
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.file.DurableFiles;
 import io.takhin.common.file.StateFile;
 import io.takhin.daemon.cluster.RaftOptions;
@@ -222,10 +223,7 @@ public record NodeIdentity(
 
     private NodeIdentity supported(Path file) {
         if (version > VERSION) {
-            throw TakhinException.of(
-                            ErrorCode.CONFLICT,
-                            file + " has format " + version + ", but this release supports only " + VERSION)
-                    .withHint("start the node with the release that it last ran with");
+            throw UnsupportedLevelException.of(file, "format " + version);
         }
         return this;
     }

@@ -3,7 +3,7 @@ package io.takhin.daemon.cluster.apply;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.takhin.common.json.RecordJson;
-import io.takhin.daemon.core.metadata.CommandLevels;
+import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The bytes of entries and snapshots at each feature level. Files of a released level are never rewritten;
- * {@code -Dgolden.write=true} creates missing ones. To change a format before its release, see docs/releasing.md.
+ * {@code -Dgolden.write=true} creates missing ones.
  */
 class FormatsTest {
 
@@ -65,7 +65,7 @@ class FormatsTest {
                 new MetadataGroup(new HeapMetadataStore(), new KafkaTopicConfigRules(Map.of()), new RecordedFaults());
         long index = 0;
         for (var command : SampleEntries.metadata(level)) {
-            if (CommandLevels.of(command) <= level) {
+            if (FeatureLevel.of(command) <= level) {
                 var entry = MetadataGroup.toBytes(command);
                 lines.add("metadata " + SampleEntries.text(entry));
                 metadata.apply(1, ++index, entry.duplicate());

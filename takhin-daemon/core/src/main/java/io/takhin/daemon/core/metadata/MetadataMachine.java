@@ -85,11 +85,9 @@ public final class MetadataMachine {
      * @throws UnsupportedLevelException if the command raises the level above what this release supports
      */
     public static Decision decide(MetadataImage image, MetadataCommand command) {
-        if (!CommandLevels.allows(image.featureLevel(), command)) {
-            return Decision.reject(
-                    INVALID_REQUEST,
-                    "this needs feature level " + CommandLevels.of(command) + ", but the cluster is at "
-                            + image.featureLevel() + ": raise it with takhin cluster upgrade");
+        var tooNew = FeatureLevel.refusal(image.featureLevel(), command);
+        if (tooNew.isPresent()) {
+            return Decision.reject(INVALID_REQUEST, tooNew.get());
         }
         return switch (command) {
             case RaiseFeatureLevel(var level, var release) -> raise(image, FeatureLevel.supported(level, release));

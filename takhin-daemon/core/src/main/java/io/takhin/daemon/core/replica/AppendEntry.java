@@ -1,5 +1,6 @@
 package io.takhin.daemon.core.replica;
 
+import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.record.BatchFormat;
@@ -14,7 +15,7 @@ import java.util.List;
  * u8 kind | i64 proposed at, ms since the epoch | i32 items | items:
  *   u128 topic id | i32 partition | u8 origin | i32 length | batches of Kafka's format 2, checked, offsets relative
  *
- * origin: 0 a client, 1 a coordinator, 2 a mirror (see MirroredBatches)
+ * origin: 0 a client, 1 a coordinator, 2 a mirror (see MirroredBatches), 3 a conditional writer
  * </pre>
  *
  * @param nowMs when the leader proposed it, in ms since the epoch
@@ -127,7 +128,7 @@ public record AppendEntry(long nowMs, List<Item> items) {
             case 1 -> AppendOrigin.COORDINATOR;
             case 2 -> AppendOrigin.MIRROR;
             case 3 -> AppendOrigin.CONDITIONAL;
-            default -> throw new IllegalArgumentException("unknown origin " + code + " of an append");
+            default -> throw UnsupportedLevelException.of("the entry", "an append of origin " + code);
         };
     }
 

@@ -1,5 +1,6 @@
 package io.takhin.daemon.core.replica;
 
+import io.takhin.common.error.Causes;
 import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.model.PartitionId;
@@ -12,6 +13,7 @@ import io.takhin.daemon.core.replica.Producers.Plan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * the partition logs.
  *
  * <p>{@link #apply} is pure and total. It reads no clock, file or configuration, so the same image and entry give the
- * same result on every replica and in every replay. An entry that can't be parsed or decided is skipped and changes
- * nothing. The only exception that it throws is for a feature level that this release does not support.
+ * same result on every replica and in every replay. An entry that is malformed or can't be decided is skipped and
+ * changes nothing. The only exception that it throws is for an entry of a newer release, which other replicas may
+ * apply.
  */
 public final class DataMachine {
 
@@ -78,17 +81,35 @@ public final class DataMachine {
         byte kind = entry.get();
         return switch (kind) {
             case AppendEntry.KIND -> append(image, Math.toIntExact(term), AppendEntry.read(entry));
-            case COMMAND -> {
-                var json = new byte[entry.remaining()];
-                entry.get(json);
-                yield command(
-                        image,
-                        Math.toIntExact(term),
-                        index,
-                        RecordJson.read(json, DataCommand.class, RecordJson.Unknown.REFUSE));
-            }
-            default -> throw new IllegalArgumentException("unknown kind of entry");
+            case COMMAND -> command(image, Math.toIntExact(term), index, readCommand(entry));
+            default -> throw UnsupportedLevelException.of("the entry", "kind " + kind);
         };
+    }
+
+    private static DataCommand readCommand(ByteBuffer entry) {
+        var json = new byte[entry.remaining()];
+        entry.get(json);
+        return RecordJson.readStored(json, DataCommand.class, "the entry");
+    }
+
+    /** Why an entry must not be proposed: it is malformed, or is a command above the group's feature level. */
+    public static Optional<Rejection> problem(DataGroupImage image, ByteBuffer entry) {
+        try {
+            var _ = decide(image, 0, 0, entry.duplicate());
+            var content = entry.duplicate();
+            return content.get() == COMMAND ? levelRefusal(image, readCommand(content)) : Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.of(
+                    new Rejection(Reason.INVALID_REQUEST, "not an entry of a data group: " + Causes.text(e)));
+        }
+    }
+
+    /**
+     * Refuses a command, or the origin of an append, that is above a data group's feature level. It can be tried again,
+     * because a data group reaches a level shortly after the metadata.
+     */
+    public static Optional<Rejection> levelRefusal(DataGroupImage image, Object command) {
+        return FeatureLevel.refusal(image.featureLevel(), command).map(text -> new Rejection(Reason.NOT_READY, text));
     }
 
     /**
@@ -161,6 +182,10 @@ public final class DataMachine {
     private static @Nullable Rejection refusal(
             DataGroupImage image, AppendEntry.Item item, ByteBuffer batches, List<BatchHeader> headers) {
         var partition = item.partition();
+        var tooNew = levelRefusal(image, item.origin());
+        if (tooNew.isPresent()) {
+            return tooNew.get();
+        }
         if (isHandedOver(image, partition)) {
             return new Rejection(Reason.NOT_LEADER, "partition " + partition + " moves to another data group");
         }
@@ -201,6 +226,10 @@ public final class DataMachine {
     }
 
     private static Applied command(DataGroupImage image, int term, long index, DataCommand command) {
+        var tooNew = levelRefusal(image, command);
+        if (tooNew.isPresent()) {
+            return done(image, List.of(), CommandReply.refused(tooNew.get(), index));
+        }
         return switch (command) {
             case DataCommand.PlaceTopic(var topic, var metadataIndex) ->
                 image.accepts(topic, metadataIndex)

@@ -1,6 +1,7 @@
 package io.takhin.daemon.storage.log;
 
 import io.takhin.common.config.Limit;
+import io.takhin.common.error.UnsupportedLevelException;
 import io.takhin.common.file.Checksums;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.model.TopicId;
@@ -63,6 +64,7 @@ public record ManifestFile(PartitionId id, Path directory) {
      * Reads the file; empty if it does not exist.
      *
      * @throws DamagedLogException if it is unreadable or not a manifest of this partition
+     * @throws UnsupportedLevelException if it is intact and has a later version
      */
     public Optional<Manifest> read() throws IOException {
         return read(identity()::equals);
@@ -95,6 +97,9 @@ public record ManifestFile(PartitionId id, Path directory) {
         }
         if (in.flip().remaining() < Integer.BYTES + IDENTITY_BYTES || in.getInt() != Checksums.crc32c(in)) {
             throw new DamagedLogException(path() + " does not match its checksum");
+        }
+        if (in.getInt(in.position()) > VERSION) {
+            throw UnsupportedLevelException.of(path(), "format " + in.getInt(in.position()));
         }
         if (!identifies.test(in.slice(in.position(), IDENTITY_BYTES))) {
             throw new DamagedLogException(path() + " belongs to another partition, or has another version");
