@@ -139,7 +139,7 @@ _takhin_options() {
     'context list') REPLY='--watch --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'context show') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'context remove') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
-    'config explain') REPLY='--config --dev --insecure --admin --cluster-key-file --data-dir --id --initial-voters --join-file --kafka --raft --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'config explain') REPLY='--node --config --dev --insecure --admin --cluster-key-file --data-dir --id --initial-voters --join-file --kafka --raft --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'config validate') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'config schema') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'repl') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
@@ -267,6 +267,7 @@ _takhin_value() {
     'context add --scope') REPLY='' ;;
     'context add --audience') REPLY='' ;;
     'context add --issuer-ca') REPLY='file' ;;
+    'config explain --node') REPLY='node' ;;
     'config explain --config') REPLY='file' ;;
     'config explain --admin') REPLY='' ;;
     'config explain --cluster-key-file') REPLY='file' ;;

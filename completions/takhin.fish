@@ -106,7 +106,7 @@ function __takhin_words
                 'bundle' 'collect diagnostics of all nodes in one archive'
         case 'node'
             printf '%s\t%s\n' \
-                'list' 'list the nodes with role and lag' \
+                'list' 'list the nodes with role, lag and version' \
                 'prune' 'remove nodes that have been unreachable for a long time' \
                 'drain' 'move leadership away from a node and keep it away' \
                 'undrain' 'allow a drained node to lead again' \
@@ -1724,6 +1724,7 @@ function __takhin_options
                 '--help' 'print this help'
         case 'config explain'
             printf '%s\t%s\n' \
+                '--node' 'show the settings with which this node of the cluster runs' \
                 '--config' 'the daemon\'s configuration file, as in takhin serve' \
                 '--dev' 'the daemon\'s development defaults, as in takhin serve' \
                 '--insecure' 'as in takhin serve' \
@@ -2084,6 +2085,8 @@ function __takhin_value
             echo ''
         case 'context add --issuer-ca'
             echo 'file'
+        case 'config explain --node'
+            echo 'node'
         case 'config explain --config'
             echo 'file'
         case 'config explain --admin'

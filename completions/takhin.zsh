@@ -127,7 +127,7 @@ _takhin_words() {
       ;;
     ('node')
       reply=(
-        'list:list the nodes with role and lag'
+        'list:list the nodes with role, lag and version'
         'prune:remove nodes that have been unreachable for a long time'
         'drain:move leadership away from a node and keep it away'
         'undrain:allow a drained node to lead again'
@@ -1974,6 +1974,7 @@ _takhin_options() {
       ;;
     ('config explain')
       reply=(
+        '--node:show the settings with which this node of the cluster runs'
         '--config:the daemon'\''s configuration file, as in takhin serve'
         '--dev:the daemon'\''s development defaults, as in takhin serve'
         '--insecure:as in takhin serve'
@@ -2242,6 +2243,7 @@ _takhin_value() {
     ('context add --scope') REPLY='' ;;
     ('context add --audience') REPLY='' ;;
     ('context add --issuer-ca') REPLY='file' ;;
+    ('config explain --node') REPLY='node' ;;
     ('config explain --config') REPLY='file' ;;
     ('config explain --admin') REPLY='' ;;
     ('config explain --cluster-key-file') REPLY='file' ;;

@@ -15,6 +15,7 @@ public record ConfigExplanation(
             @Doc("Its value, as written on the command line or in the file.")
             String value,
 
-            @Doc("Its origin: a flag, a variable, a context, a file with the line, --dev or default.")
+            @Doc("Its origin: a flag, a variable, a context, a file with the line, --dev, default, or cluster for a"
+                    + " value that the cluster has stored.")
             String origin) {}
 }

@@ -30,12 +30,12 @@ public record NodeListCommand(Clients clients) implements Command {
             .right("COPYING", member -> member.copyingBytes() == null ? "-" : size(member.copyingBytes()))
             .left("DRAINED", member -> member.drained() ? "yes" : "no")
             .left("RAFT", Node::raft)
+            .left("VERSION", member -> member.version().isEmpty() ? "?" : member.version())
             .wideRight("REPLICAS", Node::replicas)
             .wideLeft("ADMIN", Node::admin)
             .wideLeft("KAFKA", Node::kafka)
             .wideLeft("LISTENERS", member -> Values.pairs(member.listeners()))
             .wideLeft("RACK", member -> Objects.requireNonNullElse(member.rack(), ""))
-            .wideLeft("VERSION", Node::version)
             .wideRight("FEATURE LEVEL", Node::featureLevel)
             .wideRight("SILENT MS", Node::silentMs);
 
@@ -44,7 +44,7 @@ public record NodeListCommand(Clients clients) implements Command {
 
     @Override
     public Description description() {
-        return Description.of("node list", "list the nodes with role and lag")
+        return Description.of("node list", "list the nodes with role, lag and version")
                 .details("LAG is the number of log entries a node is behind, over all Raft groups, STORED the size"
                         + " of its records, and COPYING that of the replicas that it is getting. A membership"
                         + " change in progress is shown below the table. -o name prints only the ids.")

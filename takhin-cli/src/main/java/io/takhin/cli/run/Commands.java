@@ -241,7 +241,7 @@ public final class Commands {
             case "context list" -> new ContextListCommand();
             case "context show" -> new ContextShowCommand();
             case "context remove" -> new ContextRemoveCommand();
-            case "config explain" -> new ConfigExplainCommand();
+            case "config explain" -> new ConfigExplainCommand(clients);
             case "config validate" -> new ConfigValidateCommand();
             case "config schema" -> new ConfigSchemaCommand();
             case "repl" ->

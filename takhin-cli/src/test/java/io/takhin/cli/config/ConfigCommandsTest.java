@@ -6,15 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.FakeAdminClient;
+import io.takhin.cli.fake.FakeCluster;
 import io.takhin.cli.fake.Golden;
 import io.takhin.cli.fake.Replies;
 import io.takhin.cli.user.Context;
 import io.takhin.cli.user.ContextFile;
 import io.takhin.cli.user.Contexts;
 import io.takhin.cli.user.UserDirectories;
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.member.NodeConfig;
+import io.takhin.common.error.AdminError;
+import io.takhin.common.error.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +61,41 @@ class ConfigCommandsTest {
         // Then
         assertEquals(ExitCode.OK, code, cli.err());
         assertTrue(cli.out().contains("--bootstrap") && cli.out().contains("node.dataDir"), cli.out());
+    }
+
+    private static NodeConfig.Reply settingsOf(String id) {
+        return new NodeConfig.Reply(id, List.of(new NodeConfig.Setting("node.rack", "r" + id, "takhin.yaml:3")));
+    }
+
+    @Test
+    void showsTheSettingsOfTheNamedNodeAndNeverThoseOfAnother() {
+        // Given
+        var cluster = new FakeCluster();
+        cluster.first.answer(AdminMethods.NODE_CONFIG, settingsOf("2"));
+        cluster.second.answer(AdminMethods.NODE_CONFIG, settingsOf("2"));
+        var cli = new CliRun(cluster);
+
+        // When, Then
+        assertEquals(ExitCode.OK, cli.run("config", "explain", "--node", "2"), cli.err());
+        assertTrue(cli.out().replaceAll(" +", " ").contains("node.rack r2 takhin.yaml:3"), cli.out());
+        assertEquals(ExitCode.REFUSED, cli.run("config", "explain", "--node", "1"));
+        assertEquals(ExitCode.NOT_FOUND, cli.run("config", "explain", "--node", "9"));
+        assertEquals(ExitCode.USAGE, cli.run("config", "explain", "--node", "2", "--dev"));
+    }
+
+    @Test
+    void namesTheReleaseOfANodeThatCannotShowItsSettings() {
+        // Given
+        var cluster = new FakeCluster();
+        cluster.second.fail(AdminMethods.NODE_CONFIG, AdminError.of(ErrorCode.NOT_FOUND, "unknown path"));
+        var cli = new CliRun(cluster);
+
+        // When
+        var code = cli.run("config", "explain", "--node", "2");
+
+        // Then
+        assertEquals(ExitCode.REFUSED, code);
+        assertTrue(cli.err().contains("node 2 (0.2.0)"), cli.err());
     }
 
     @Test

@@ -376,6 +376,7 @@ final class ToolExamplesIT extends ExampleShell {
     @Checks({
         "config validate: before restarting the service",
         "config explain: what a configuration file changes",
+        "config explain: the settings of a running node",
         "serve: run it as a service",
         "init: after systemctl stop takhin, to be able to add voters"
     })
@@ -390,7 +391,7 @@ final class ToolExamplesIT extends ExampleShell {
         assertHas(invalid.out() + invalid.err(), "partitons");
         configure(cluster, "topics: {partitions: 7}");
         example("validate");
-        var changes = example("explain");
+        var changes = example("configuration file changes");
         assertHas(changes, "\"topics.partitions\",\"value\":\"7\"", cluster.kafka(1));
         assertLacks(changes, "kafka.idleTimeout");
         var service = start("as a service");
@@ -398,6 +399,7 @@ final class ToolExamplesIT extends ExampleShell {
         takhin("topic create orders");
         takhin("produce orders", "kept\n");
         assertRows(takhin("topic list"), "orders 7");
+        assertHas(example("of a running node").replaceAll(" +", " "), "topics.partitions 7 ", "takhin.yaml:");
 
         // Given
         service.process().destroy();

@@ -13,7 +13,7 @@ import java.lang.constant.ClassDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
@@ -22,11 +22,11 @@ import java.util.stream.Stream;
 /** The compiled classes of the program, including those that are not public. */
 final class MainClasses {
 
-    private static final SortedMap<String, Path> FILES = files();
+    private static final Map<String, Path> FILES = files();
 
     private MainClasses() {}
 
-    private static SortedMap<String, Path> files() {
+    private static Map<String, Path> files() {
         var all = new TreeMap<String, Path>();
         for (var module : Clone.modules()) {
             var classes = module.resolve("target/classes");

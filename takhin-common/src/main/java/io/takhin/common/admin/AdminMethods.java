@@ -30,6 +30,7 @@ import io.takhin.common.admin.member.LeaderShow;
 import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.member.MembershipReply;
 import io.takhin.common.admin.member.NodeAdd;
+import io.takhin.common.admin.member.NodeConfig;
 import io.takhin.common.admin.member.NodeDrain;
 import io.takhin.common.admin.member.NodeList;
 import io.takhin.common.admin.member.NodeMakeVoter;
@@ -263,6 +264,13 @@ public final class AdminMethods {
             READ,
             "Returns the configuration, JVM, threads and recent log of the answering node.");
 
+    public static final AdminMethod<NodeConfig.Request, NodeConfig.Reply> NODE_CONFIG = new AdminMethod<>(
+            "node.config",
+            NodeConfig.Request.class,
+            NodeConfig.Reply.class,
+            READ,
+            "Returns the effective settings of the answering node, without secrets.");
+
     public static final AdminMethod<LeaderShow.Request, LeaderShow.Reply> LEADER_SHOW = new AdminMethod<>(
             "leader.show",
             LeaderShow.Request.class,
@@ -478,6 +486,7 @@ public final class AdminMethods {
                 LEADER_SHOW,
                 LEADER_TRANSFER,
                 NODE_LIST,
+                NODE_CONFIG,
                 NODE_ADD,
                 NODE_MAKE_VOTER,
                 NODE_REMOVE,

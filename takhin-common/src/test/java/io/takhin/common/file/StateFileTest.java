@@ -1,8 +1,10 @@
 package io.takhin.common.file;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.takhin.common.error.UnsupportedLevelException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +39,24 @@ class StateFileTest {
         older = Files.readAllBytes(file.path());
         file.write(NEW);
         newer = Files.readAllBytes(file.path());
+    }
+
+    @Test
+    void doesNotCallTheFileOfANewerReleaseDamagedNorReadItWithoutAMember() throws IOException {
+        // Given
+        record Restricted(String candidate, String doubt) {}
+        new StateFile<>(file.path(), Restricted.class).write(new Restricted("n1", "lost entries"));
+        var written = Files.readAllBytes(file.path());
+
+        // When
+        var refused = assertThrows(UnsupportedLevelException.class, file::read);
+
+        // Then
+        assertEquals(
+                file.path() + " was written by a newer release ($: unknown member \"doubt\")", refused.getMessage());
+        assertEquals(Optional.of(new Vote("n1")), file.readPart());
+        assertEquals(Optional.empty(), file.repair());
+        assertArrayEquals(written, Files.readAllBytes(file.path()));
     }
 
     @ParameterizedTest

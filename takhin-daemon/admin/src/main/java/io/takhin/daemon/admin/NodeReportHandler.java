@@ -3,6 +3,7 @@ package io.takhin.daemon.admin;
 import io.takhin.common.admin.cluster.HealthAcknowledge;
 import io.takhin.common.admin.debug.DebugDump;
 import io.takhin.common.admin.group.ConsumerGroupLagHistory;
+import io.takhin.common.admin.member.NodeConfig;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.error.ErrorCode;
@@ -41,6 +42,10 @@ record NodeReportHandler(NodeReports reports, ClusterReports cluster, IntSupplie
 
     HealthAcknowledge.Reply acknowledge(HealthAcknowledge.Request request) {
         return new HealthAcknowledge.Reply(reports.acknowledge(Boolean.TRUE.equals(request.deleteUnreadable())));
+    }
+
+    NodeConfig.Reply config() {
+        return reports.config();
     }
 
     DebugDump dump() {

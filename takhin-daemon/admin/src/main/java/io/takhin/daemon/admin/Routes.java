@@ -92,6 +92,7 @@ final class Routes {
         add(AdminMethods.HEALTH_ACKNOWLEDGE, cluster(ALTER), (request, call) -> reports.acknowledge(request));
         add(AdminMethods.METRICS, cluster(DESCRIBE), (request, call) -> reports.metrics(request), VisibleParts::of);
         add(AdminMethods.METRICS_HISTORY, cluster(DESCRIBE), (request, call) -> reports.history(request));
+        add(AdminMethods.NODE_CONFIG, cluster(DESCRIBE_CONFIGS), (request, call) -> reports.config());
         add(AdminMethods.DEBUG_DUMP, cluster(ALTER), (request, call) -> reports.dump());
         add(
                 AdminMethods.TOPIC_LIST,

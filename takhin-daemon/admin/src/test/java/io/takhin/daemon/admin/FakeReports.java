@@ -3,6 +3,7 @@ package io.takhin.daemon.admin;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.debug.DebugDump;
 import io.takhin.common.admin.group.ConsumerGroupLagHistory;
+import io.takhin.common.admin.member.NodeConfig;
 import io.takhin.common.admin.metrics.Latency;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
@@ -68,6 +69,11 @@ final class FakeReports implements NodeReports {
     @Override
     public String prometheus(NodeMetrics metrics, List<Health.Reason> problems) {
         return "takhin_connections " + metrics.connections().admin() + "\n";
+    }
+
+    @Override
+    public NodeConfig.Reply config() {
+        return new NodeConfig.Reply("1", List.of());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.takhin.daemon.app;
 
 import io.takhin.common.config.Configuration;
+import io.takhin.daemon.app.settings.EffectiveSettings;
 import io.takhin.daemon.port.ClusterState;
 
 /** Applies the connection limits that were set at run time to this node, now and after each change. */
@@ -18,10 +19,10 @@ record ClusterConfigs(Configuration configuration, KafkaServer kafka) {
         int node = configuration.node().id();
         kafka.listeners()
                 .connectionLimits(
-                        control.number(node, "max.connections")
+                        control.number(node, EffectiveSettings.MAX_CONNECTIONS)
                                 .map(Math::toIntExact)
                                 .orElse(configuration.kafka().maxConnections()),
-                        control.number(node, "max.connections.per.ip")
+                        control.number(node, EffectiveSettings.MAX_CONNECTIONS_PER_ADDRESS)
                                 .map(Math::toIntExact)
                                 .orElse(configuration.kafka().maxConnectionsPerAddress()));
     }

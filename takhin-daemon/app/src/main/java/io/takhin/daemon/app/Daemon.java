@@ -5,6 +5,7 @@ import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.config.ConfigUnits;
 import io.takhin.common.config.Configuration;
 import io.takhin.common.config.HostPort;
+import io.takhin.common.config.LoadedConfiguration;
 import io.takhin.common.error.Causes;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -25,6 +26,7 @@ import io.takhin.daemon.app.health.StorageChecks;
 import io.takhin.daemon.app.logging.RecentLog;
 import io.takhin.daemon.app.restore.UnfinishedRestore;
 import io.takhin.daemon.app.settings.AdminSettings;
+import io.takhin.daemon.app.settings.EffectiveSettings;
 import io.takhin.daemon.app.settings.KafkaSecurity;
 import io.takhin.daemon.app.settings.LogOptions;
 import io.takhin.daemon.cluster.RaftOptions;
@@ -93,9 +95,9 @@ final class Daemon implements AutoCloseable {
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
     private final StartPhase start;
 
-    private Daemon(Configuration configuration, String version, RecentLog log, DataDirectory directory)
+    private Daemon(LoadedConfiguration loaded, String version, RecentLog log, DataDirectory directory)
             throws IOException {
-        this.configuration = configuration;
+        this.configuration = loaded.configuration();
         this.version = version;
         this.directory = directory;
         this.stamp = new LogsStamp(directory.path());
@@ -139,7 +141,7 @@ final class Daemon implements AutoCloseable {
         faults.watch(Problem.MIRROR_FAILING, kafka::mirrorProblem);
         faults.watchCoordinators(kafka::unreadableState, kafka::deleteUnreadableState);
         this.reports = new LocalNodeReports(
-                configuration,
+                new EffectiveSettings(loaded, rules),
                 version,
                 faults,
                 probe,
@@ -257,15 +259,15 @@ final class Daemon implements AutoCloseable {
      * @throws TakhinException if the configuration is invalid, the directory is in use or unusable, or an address can't
      *     be listened on
      */
-    static Daemon start(Configuration configuration, String version, RecentLog log) {
-        var directory = DataDirectory.take(configuration.node().dataDir());
+    static Daemon start(LoadedConfiguration loaded, String version, RecentLog log) {
+        var directory = DataDirectory.take(loaded.configuration().node().dataDir());
         boolean started = false;
         try {
             UnfinishedRestore.requireNone(directory.path());
             StateFiles.require(directory.path());
             new LogsStamp(directory.path()).requireNewest();
             StateFiles.repair(directory.path());
-            var daemon = new Daemon(configuration, version, log, directory);
+            var daemon = new Daemon(loaded, version, log, directory);
             daemon.stamp.start();
             started = true;
             return daemon;

@@ -4,6 +4,7 @@ import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.debug.DebugDump;
 import io.takhin.common.admin.debug.Redaction;
 import io.takhin.common.admin.group.ConsumerGroupLagHistory;
+import io.takhin.common.admin.member.NodeConfig;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import io.takhin.common.config.ConfigText;
@@ -12,6 +13,7 @@ import io.takhin.daemon.admin.Call;
 import io.takhin.daemon.app.health.NodeFaults;
 import io.takhin.daemon.app.health.ProbeRunner;
 import io.takhin.daemon.app.logging.RecentLog;
+import io.takhin.daemon.app.settings.EffectiveSettings;
 import io.takhin.daemon.core.metadata.DeletionPause;
 import io.takhin.daemon.metrics.MeteredRecords;
 import io.takhin.daemon.metrics.MetricsReader;
@@ -31,6 +33,7 @@ import java.util.stream.Stream;
 final class LocalNodeReports implements NodeReports, AutoCloseable {
 
     private final Configuration configuration;
+    private final EffectiveSettings settings;
     private final String version;
     private final NodeFaults faults;
     private final ProbeRunner probe;
@@ -39,7 +42,7 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
     private final MetricsReader metrics;
 
     LocalNodeReports(
-            Configuration configuration,
+            EffectiveSettings settings,
             String version,
             NodeFaults faults,
             ProbeRunner probe,
@@ -47,7 +50,8 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
             BackendGate backend,
             MeteredRecords records,
             MetricsReader.Sources sources) {
-        this.configuration = configuration;
+        this.configuration = settings.loaded().configuration();
+        this.settings = settings;
         this.version = version;
         this.faults = faults;
         this.probe = probe;
@@ -110,6 +114,11 @@ final class LocalNodeReports implements NodeReports, AutoCloseable {
     @Override
     public String prometheus(NodeMetrics reading, List<Health.Reason> problems) {
         return PrometheusText.of(reading, problems);
+    }
+
+    @Override
+    public NodeConfig.Reply config() {
+        return new NodeConfig.Reply(Integer.toString(configuration.node().id()), settings.in(state.metadata()));
     }
 
     @Override

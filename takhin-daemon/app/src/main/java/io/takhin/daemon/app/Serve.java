@@ -61,7 +61,7 @@ public final class Serve {
         warnIfOpenToNetwork(configuration);
         var code = OptionalInt.empty();
         while (code.isEmpty()) {
-            code = serve(Daemon.start(configuration, version(), log), configuration, preparation::await, ready -> {
+            code = serve(Daemon.start(loaded, version(), log), configuration, preparation::await, ready -> {
                 out.println(ready.text(options.json()));
                 out.flush();
             });

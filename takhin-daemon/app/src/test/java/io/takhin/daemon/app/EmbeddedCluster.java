@@ -187,8 +187,8 @@ final class EmbeddedCluster extends TestCluster implements AutoCloseable {
         if (hasKey() && !more.containsKey("--join-file") && !Files.exists(data(id).resolve("logs"))) {
             flags.put("--cluster-key-file", directory.resolve(KEY).toString());
         }
-        var configuration = ConfigLoader.load(new ConfigSources(null, true, flags, environment))
-                .configuration();
+        var loaded = ConfigLoader.load(new ConfigSources(null, true, flags, environment));
+        var configuration = loaded.configuration();
         if (running.isEmpty()) {
             // Commands for stopped nodes turn the log off.
             DaemonLog.configure(
@@ -196,7 +196,7 @@ final class EmbeddedCluster extends TestCluster implements AutoCloseable {
         }
         refusals.remove(id);
         try {
-            var daemon = Daemon.start(configuration, "test", new RecentLog(new JsonLineEncoder()));
+            var daemon = Daemon.start(loaded, "test", new RecentLog(new JsonLineEncoder()));
             running.put(id, daemon);
             Thread.ofPlatform().daemon().name("start-" + id).start(() -> open(id, daemon));
             daemon.onEnd(() -> Thread.ofPlatform().daemon().name("end-" + id).start(() -> restart(id, daemon)));

@@ -8,8 +8,10 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.ClusterUpgrade;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.topic.TopicCreate;
+import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.model.OffsetSpec;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
 import io.takhin.daemon.core.FeatureLevel;
@@ -57,12 +59,17 @@ class NextReleaseIT {
                 assertEquals(ErrorCode.REFUSED, refused.error().code());
                 assertTrue(refused.error().message().contains("level " + NEXT + ": node 1 runs"), refused::getMessage);
             }
+            // The trims of the next release have a component of its level, which no leader may propose yet.
+            assertThrows(TakhinException.class, () -> trim(cluster, 3, Duration.ofSeconds(5)));
+            work(cluster, producers);
+            assertEquals(List.of(), cluster.health(1).problems());
 
             // When
             assertEquals(143, cluster.terminate(1));
             cluster.start(1, next);
             cluster.awaitReady();
             assertEquals(NEXT, upgrade(cluster, 1).featureLevel());
+            trim(cluster, 3, TIMEOUT);
             work(cluster, producers);
             cluster.kill(1);
             cluster.start(1);
@@ -110,6 +117,11 @@ class NextReleaseIT {
             admin.call(AdminMethods.TOPIC_CREATE, create, TIMEOUT);
         }
         return new FollowingReader(TOPIC, 1, cluster.bootstrap());
+    }
+
+    private static void trim(ProcessCluster cluster, int id, Duration timeout) {
+        var request = new TopicTrim.Request(TOPIC, List.of(), OffsetSpec.parse("1"), false);
+        cluster.call(id, AdminMethods.TOPIC_TRIM, request, timeout);
     }
 
     private static ClusterUpgrade.Reply upgrade(ProcessCluster cluster, int id) {

@@ -59,6 +59,11 @@ public final class ListenerMismatch {
         }
     }
 
+    /** Whether a reachable node lacks a listener, as while it is added or removed node by node. */
+    public static boolean isLacking(String listener, List<ClusterView.Node> nodes) {
+        return known(nodes).stream().anyMatch(node -> node.kafka(listener).isEmpty());
+    }
+
     /** The reachable nodes that have reported their listeners, by id. */
     private static List<ClusterView.Node> known(List<ClusterView.Node> nodes) {
         return nodes.stream()

@@ -3,6 +3,7 @@ package io.takhin.daemon.port;
 import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.debug.DebugDump;
 import io.takhin.common.admin.group.ConsumerGroupLagHistory;
+import io.takhin.common.admin.member.NodeConfig;
 import io.takhin.common.admin.metrics.MetricsHistory;
 import io.takhin.common.admin.metrics.NodeMetrics;
 import java.util.List;
@@ -45,6 +46,9 @@ public interface NodeReports {
 
     /** Metrics in Prometheus's text format 0.0.4. */
     String prometheus(NodeMetrics metrics, List<Health.Reason> problems);
+
+    /** The effective settings, without secrets. */
+    NodeConfig.Reply config();
 
     /** Diagnostics for a debug bundle, without secrets. */
     DebugDump dump();

@@ -2,6 +2,7 @@ package io.takhin.daemon.port;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,6 +34,15 @@ class ListenerMismatchTest {
                 external == null ? Map.of() : Map.of("external", external),
                 "",
                 security == null ? Map.of() : Map.of("default", security));
+    }
+
+    @Test
+    void aListenerIsLackingOnlyWhileAReachableNodeDoesNotHaveIt() {
+        var added = node(2, "db2:9092", "sasl-ssl", "db2:9094", true);
+
+        assertTrue(ListenerMismatch.isLacking("external", List.of(FIRST, added)));
+        assertFalse(ListenerMismatch.isLacking("default", List.of(FIRST, added)));
+        assertFalse(ListenerMismatch.isLacking("external", List.of(node(1, "db1:9092", null, null, false), added)));
     }
 
     @ParameterizedTest

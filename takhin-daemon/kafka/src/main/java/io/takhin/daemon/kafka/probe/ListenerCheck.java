@@ -6,6 +6,7 @@ import io.takhin.common.config.ListenerConfig;
 import io.takhin.common.error.Causes;
 import io.takhin.daemon.kafka.api.ProbeIdentity;
 import io.takhin.daemon.port.ClusterState;
+import io.takhin.daemon.port.ListenerMismatch;
 import io.takhin.daemon.port.ProbeCheck;
 import io.takhin.daemon.port.ProbeException;
 import java.io.EOFException;
@@ -136,7 +137,10 @@ public record ListenerCheck(
                 throw foreign(address);
             }
             // Skip FindCoordinator while the topic is missing, because the request would create it.
-            if (state.metadata().topic(Topic.GROUP_METADATA_TOPIC_NAME).isPresent()) {
+            // A coordinator that lacks this listener can't be found here. That is no fault of this node, and the health
+            // reports it as a mismatch, which must not stop the restarts that end it.
+            if (state.metadata().topic(Topic.GROUP_METADATA_TOPIC_NAME).isPresent()
+                    && !ListenerMismatch.isLacking(name, state.cluster().nodes())) {
                 findCoordinator(connection, address);
             }
         }
