@@ -39,7 +39,7 @@ sed -i "s/^## \[Unreleased\]$/## [Unreleased]\n\n## [$version] - $(date -u +%F)/
 
 say 'running every check, the upgrade from the previous release in every order of nodes, and this release beside a newer one'
 ./mvnw -B verify -Pall -Dtakhin.release="$version" -Dtakhin.orders=all
-git add takhin-cli/src/test/resources/public-names
+git add takhin-cli/src/test/resources/{formats,public-names}
 git commit -qam "Release $version"
 git tag -a "v$version" -m "takhin $version"
 
