@@ -13,7 +13,7 @@ _takhin_words() {
     'topic') REPLY='create list describe alter add-partitions trim delete set-defaults' ;;
     'schema') REPLY='register list show check diff delete import' ;;
     'group') REPLY='list describe lag seek delete delete-offsets' ;;
-    'cluster') REPLY='info verify upgrade balance' ;;
+    'cluster') REPLY='info verify restart upgrade balance' ;;
     'client') REPLY='list' ;;
     'webhook') REPLY='set list test delete' ;;
     'check') REPLY='perf' ;;
@@ -72,6 +72,7 @@ _takhin_options() {
     'webhook test') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'webhook delete') REPLY='--if-exists --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster verify') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
+    'cluster restart') REPLY='--run --undo --to --node --settle --no-transfer --from-start --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster upgrade') REPLY='--dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'cluster balance') REPLY='--dry-run --stop --data-groups --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'wait') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
@@ -193,6 +194,11 @@ _takhin_value() {
     'webhook set --lag') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'webhook set -g' | 'webhook set --group') REPLY='group' ;;
     'webhook set --ping') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
+    'cluster restart --run') REPLY='' ;;
+    'cluster restart --undo') REPLY='' ;;
+    'cluster restart --to') REPLY='' ;;
+    'cluster restart --node') REPLY='node' ;;
+    'cluster restart --settle') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'cluster balance --data-groups') REPLY='' ;;
     'check perf --p99') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     'check perf --rate') REPLY='' ;;

@@ -18,7 +18,7 @@ _takhin_words() {
         'export:print the state of the cluster for apply'
         'schema:register, check and compare schemas'
         'group:inspect and change consumer groups'
-        'cluster:show, verify and upgrade the cluster'
+        'cluster:show, verify, restart and upgrade the cluster'
         'health:check the health of the cluster'
         'client:show who writes and reads'
         'webhook:get messages when problems begin and end'
@@ -98,6 +98,7 @@ _takhin_words() {
       reply=(
         'info:show the cluster'\''s id, nodes and leader'
         'verify:compare the replicas on all nodes'
+        'restart:restart or upgrade the nodes one by one'
         'upgrade:raise the feature level once all nodes are upgraded'
         'balance:distribute replicas, or set the number of data groups'
       )
@@ -836,6 +837,28 @@ _takhin_options() {
       ;;
     ('cluster verify')
       reply=(
+        '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
+        '--context:use the cluster of this context (default: the current context)'
+        '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
+        '--timeout:deadline of the whole command: 250ms, 30s, 5m (default: 30s)'
+        '--color:when to use colours: auto, always or never (default: auto)'
+        '--quiet:print no notes and no progress'
+        '--verbose:print the stack trace of a failure'
+        '--yes:answer yes to every question'
+        '--confirm-context:allow changes in this protected context'
+        '--help:print this help'
+      )
+      ;;
+    ('cluster restart')
+      reply=(
+        '--run:the shell command that restarts the node {id} on {host}'
+        '--undo:after a failure, take each changed node back with this command'
+        '--to:skip nodes that run this version; fail if a node returns with another'
+        '--node:restart only this node, even if it is down; may be repeated'
+        '--settle:how long a node must stay in sync before the next one follows (default: 5s)'
+        '--no-transfer:let each node transfer its leadership when it gets SIGTERM, which keeps leaders spread'
+        '--from-start:restart all nodes, instead of continuing an earlier run'
+        '--dry-run:let the cluster check the request without changing anything; same exit codes'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'
         '--output:output form: table, wide, json, jsonl, yaml or name (default: table)'
@@ -2169,6 +2192,11 @@ _takhin_value() {
     ('webhook set --lag') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('webhook set -g'|'webhook set --group') REPLY='group' ;;
     ('webhook set --ping') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
+    ('cluster restart --run') REPLY='' ;;
+    ('cluster restart --undo') REPLY='' ;;
+    ('cluster restart --to') REPLY='' ;;
+    ('cluster restart --node') REPLY='node' ;;
+    ('cluster restart --settle') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('cluster balance --data-groups') REPLY='' ;;
     ('check perf --p99') REPLY='100ms 1s 10s 30s 1m 5m 1h 1d' ;;
     ('check perf --rate') REPLY='' ;;

@@ -36,6 +36,8 @@ class ProgramWaitsTest {
             "SchemaTopic",
             "TopicWriter",
             "WaitCommand",
+            // The interval at which a rolling restart looks at nodes that may be down.
+            "LocalSurroundings",
             // The delay of a quota, in RecordReadHandler and before an append.
             "Reading",
             "RecordWriteHandler",

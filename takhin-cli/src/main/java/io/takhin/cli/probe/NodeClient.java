@@ -55,9 +55,7 @@ final class NodeClient implements AdminClient {
     }
 
     private <Q extends Record, R extends Record> R forwarded(AdminMethod<Q, R> method, Q request, Duration timeout) {
-        var name = "nodes/" + id + "/" + method.name();
-        var sent = new AdminMethod<>(name, method.request(), method.reply(), method.kind(), method.summary());
-        return other.call(sent, request, timeout);
+        return other.call(method.at(id), request, timeout);
     }
 
     private static boolean isInaccessible(ErrorCode code) {

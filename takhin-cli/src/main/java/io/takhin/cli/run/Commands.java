@@ -59,6 +59,7 @@ import io.takhin.cli.record.consume.ConsumeCommand;
 import io.takhin.cli.record.consume.RedriveCommand;
 import io.takhin.cli.record.format.FormatCheckCommand;
 import io.takhin.cli.record.produce.ProduceCommand;
+import io.takhin.cli.restart.ClusterRestartCommand;
 import io.takhin.cli.schema.SchemaCheckCommand;
 import io.takhin.cli.schema.SchemaDeleteCommand;
 import io.takhin.cli.schema.SchemaDiffCommand;
@@ -179,6 +180,7 @@ public final class Commands {
             case "debug bundle" -> new DebugBundleCommand(clients);
             case "cluster verify" -> new ClusterVerifyCommand(clients);
             case "cluster balance" -> new ClusterBalanceCommand(clients);
+            case "cluster restart" -> new ClusterRestartCommand(clients);
             case "cluster upgrade" -> new ClusterUpgradeCommand(clients);
             case "node list" -> new NodeListCommand(clients);
             case "node prune" -> new NodePruneCommand(clients);

@@ -10,6 +10,7 @@ import io.takhin.cli.command.Values;
 import io.takhin.cli.output.Documents;
 import io.takhin.cli.output.OutputForm;
 import io.takhin.cli.output.View;
+import io.takhin.cli.restart.Lease;
 import io.takhin.cli.topic.TopicReader;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.AdminClient;
@@ -98,8 +99,12 @@ public record ExportCommand(Clients clients) implements Command {
                     parts.contains(Part.USERS) ? users(client, timeout) : null,
                     parts.contains(Part.ACLS) ? acls(client, timeout) : null,
                     parts.contains(Part.QUOTAS)
-                            ? client.call(SecurityMethods.QUOTA_LIST, new QuotaList.Request(), timeout)
+                            ? client
+                                    .call(SecurityMethods.QUOTA_LIST, new QuotaList.Request(), timeout)
                                     .quotas()
+                                    .stream()
+                                    .filter(quota -> !Lease.is(quota))
+                                    .toList()
                             : null,
                     null);
             var form = invocation.globals().output();

@@ -1,6 +1,7 @@
 package io.takhin.cli.state;
 
 import io.takhin.cli.quota.QuotaViews;
+import io.takhin.cli.restart.Lease;
 import io.takhin.cli.state.ApplyResult.Action;
 import io.takhin.cli.state.ApplyResult.Change;
 import io.takhin.cli.state.ApplyResult.Kind;
@@ -29,8 +30,8 @@ record QuotaPlanner(AdminClient client, Duration timeout, Plan plan) {
      */
     void plan(List<Quota> wanted) {
         var surplus = new LinkedHashMap<Quota, Quota>();
-        client.call(SecurityMethods.QUOTA_LIST, new QuotaList.Request(), timeout)
-                .quotas()
+        client.call(SecurityMethods.QUOTA_LIST, new QuotaList.Request(), timeout).quotas().stream()
+                .filter(quota -> !Lease.is(quota))
                 .forEach(quota -> surplus.put(clientsOf(quota), quota));
         var seen = new HashSet<Quota>();
         for (var quota : wanted) {

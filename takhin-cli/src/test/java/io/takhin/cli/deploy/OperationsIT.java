@@ -24,6 +24,12 @@ class OperationsIT {
 
         // Then
         assertEquals(2, out.lines().filter("1000"::equals).count(), out);
+        assertEquals(
+                6,
+                out.lines()
+                        .filter(line -> line.matches("\\d +db\\d +restarted .*"))
+                        .count(),
+                out);
         assertTrue(out.contains("\nrestored and compared: "), out);
         assertTrue(out.contains("\nintact: 1 restore point"), out);
     }

@@ -35,7 +35,11 @@ final class PageCommands {
         cp -R systemd/ takhin-0/share
         tar -czf takhin.tar.gz takhin-0
         export JAVA_TOOL_OPTIONS="-Djdk.net.hosts.file=$PWD/hosts"
-        ssh() { # SERVER COMMAND...
+        ssh() { # SERVER COMMAND..., or -fNL PORTS SERVER for a tunnel to its admin port
+          if [ $1 = -fNL ]; then
+            export TAKHIN_BOOTSTRAP=unix:$PWD/$3/run/admin.sock
+            return
+          fi
           local server=$PWD/$1 command="${*:2}"
           command=${command//\\/etc\\/default\\/takhin/$server\\/default}
           command=${command//\\/var\\/lib\\/takhin/$server\\/data}
@@ -47,6 +51,9 @@ final class PageCommands {
           command=${command// -o takhin/}
           on $1 env SERVER=$server TAKHIN_BOOTSTRAP=unix:$server/run/admin.sock bash -c "$command"
         }
+        # For the commands that takhin cluster restart runs.
+        { echo '#!/bin/bash'; declare -f on ssh; echo 'ssh "$@"'; } >ssh
+        chmod +x ssh
         """;
 
     private static final String SUDO = "[ \"$1\" != -u ] || shift 2\nexec \"$@\"";

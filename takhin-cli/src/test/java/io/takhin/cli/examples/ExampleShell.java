@@ -60,6 +60,7 @@ abstract sealed class ExampleShell
                 MemberExamplesIT,
                 MirrorExamplesIT,
                 RecordExamplesIT,
+                RestartExamplesIT,
                 SecurityExamplesIT,
                 ToolExamplesIT {
 

@@ -23,4 +23,9 @@ public record AdminMethod<Q extends Record, R extends Record>(
     public String path() {
         return AdminMethods.PATH_PREFIX + name;
     }
+
+    /** This method for the node with this id, to which the answering node forwards it. Only reads are forwarded. */
+    public AdminMethod<Q, R> at(String nodeId) {
+        return new AdminMethod<>("nodes/" + nodeId + "/" + name, request, reply, kind, summary);
+    }
 }

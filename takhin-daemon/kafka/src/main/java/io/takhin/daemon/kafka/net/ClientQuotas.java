@@ -35,8 +35,8 @@ import org.apache.kafka.server.quota.ClientQuotaManager.UserEntity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Throttles the clients of this node that exceed their quotas, at both ports, with Kafka's quota managers. Until there
- * is a quota, a request costs one read of a field. Thread-safe.
+ * Throttles the clients of this node that exceed their quotas, at both ports, with Kafka's quota managers. While there
+ * is no quota, a request costs one read of a field. Thread-safe.
  */
 public final class ClientQuotas implements Quotas, AutoCloseable {
 
@@ -46,8 +46,11 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
 
     private volatile MetadataImage metadata = MetadataImage.EMPTY;
 
-    /** Null until there is a quota. */
+    /** Null while there is no quota. */
     private volatile @Nullable QuotaManagers managers;
+
+    /** Null until the first quota. Guarded by {@code this}. */
+    private @Nullable QuotaManagers created;
 
     /** Guarded by {@code this}, like {@link #closed}. */
     private List<ClientQuota> known = List.of();
@@ -68,7 +71,8 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
         if (quotas.equals(known) || closed) {
             return;
         }
-        var applying = managers == null ? new QuotaManagers() : managers;
+        var applying = created == null ? new QuotaManagers() : created;
+        created = applying;
         for (var old : known) {
             if (quotas.stream().noneMatch(old::isForSame)) {
                 applying.update(old, Map.of());
@@ -80,7 +84,7 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
             }
         }
         known = quotas;
-        managers = applying;
+        managers = quotas.isEmpty() ? null : applying;
     }
 
     /** Total time for which clients were throttled, in ms. */
@@ -237,9 +241,10 @@ public final class ClientQuotas implements Quotas, AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        if (managers != null) {
-            managers.close();
-            managers = null;
+        managers = null;
+        if (created != null) {
+            created.close();
+            created = null;
         }
     }
 

@@ -1,0 +1,221 @@
+package io.takhin.cli.restart;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.takhin.cli.command.ExitCode;
+import io.takhin.cli.fake.CliNodes;
+import io.takhin.cli.fake.ProgramCommand;
+import io.takhin.cli.fake.Tool;
+import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.member.NodeList;
+import io.takhin.daemon.harness.NodeSupervisor;
+import io.takhin.daemon.harness.ProcessCluster;
+import io.takhin.daemon.resilience.CheckedLoad;
+import io.takhin.daemon.resilience.PreviousRelease;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code cluster restart} with real nodes, through the UNIX socket of node 1. */
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class ClusterRestartIT {
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    @Test
+    @Tag("long")
+    void threeNodesOfThePreviousReleaseAreTakenBackAndThenUpgraded() throws Exception {
+        failsAndThenUpgrades(3, 1);
+    }
+
+    /** The command does not notice that the program exits, so the restart waits for its deadline. */
+    @Test
+    @Tag("soak")
+    void fiveNodesOfThePreviousReleaseAreTakenBackAndThenUpgraded() throws Exception {
+        failsAndThenUpgrades(5, 0);
+    }
+
+    private void failsAndThenUpgrades(int count, int statusOfBrokenStart) throws Exception {
+        // Given
+        var previous = PreviousRelease.serve();
+        var starts = new AtomicInteger();
+        var leadsWhenStopped = new CopyOnWriteArrayList<Integer>();
+        try (var cluster = new ProcessCluster(directory, count);
+                var supervisor = new NodeSupervisor(cluster, (id, program) -> {
+                    if (program.equals("old")) {
+                        cluster.start(id, previous);
+                    } else if (starts.incrementAndGet() == 2) {
+                        cluster.start(id, List.of("false"));
+                        return statusOfBrokenStart;
+                    } else {
+                        cluster.start(id);
+                    }
+                    return 0;
+                })) {
+            supervisor.beforeStop(id -> leadsWhenStopped.add(node(cluster, id).leads()));
+            var voters = cluster.ids().stream()
+                    .map(id -> id + "@" + cluster.raft(id))
+                    .collect(Collectors.joining(","));
+            cluster.ids().forEach(id -> cluster.start(id, previous, "--initial-voters", voters));
+            cluster.awaitReady();
+            var old = node(cluster, 1).version();
+            var options = new String[] {
+                "--run",
+                supervisor.command("{id}", "new"),
+                "--undo",
+                supervisor.command("{id}", "old"),
+                "--timeout",
+                "90s"
+            };
+            try (var load = new CheckedLoad(cluster)) {
+                // When
+                var failed = restart(cluster, options);
+
+                // Then
+                assertEquals(ExitCode.CONDITION_FALSE.code(), failed.code(), failed::err);
+                var ids = column(failed, "id");
+                assertEquals(
+                        List.of(ids.get(0) + " new", ids.get(1) + " new", ids.get(1) + " old", ids.get(0) + " old"),
+                        supervisor.requests());
+                assertEquals(
+                        List.of("undone", "undone", "unchanged"),
+                        column(failed, "state").subList(0, 3));
+                assertEquals(List.of(old), versions(cluster));
+                load.awaitProgress();
+
+                // When
+                var upgraded = restart(cluster, options);
+
+                // Then
+                assertEquals(0, upgraded.code(), upgraded::err);
+                assertEquals(4 + count, supervisor.requests().size());
+                assertEquals(
+                        List.of("restarted"),
+                        column(upgraded, "state").stream().distinct().toList());
+                assertEquals(column(upgraded, "version").stream().distinct().toList(), versions(cluster));
+                assertNotEquals(List.of(old), versions(cluster));
+                assertTrue(nodes(cluster).stream().noneMatch(NodeList.Node::drained));
+                // An election on a busy machine may give a node leadership at any time.
+                assertTrue(
+                        leadsWhenStopped.stream().filter(leads -> leads > 0).count() <= 2, leadsWhenStopped::toString);
+                load.awaitProgress();
+                load.assertNothingLost();
+            }
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void takesBackTheOnlyNodeThatItCanReachInASecuredCluster() throws Exception {
+        // Given
+        try (var cluster = new ProcessCluster(CliNodes.SERVE);
+                var supervisor = new NodeSupervisor(cluster, (id, program) -> {
+                    if (id == 1 && program.equals("new")) {
+                        return 1;
+                    }
+                    cluster.start(id);
+                    return 0;
+                })) {
+            cluster.startVoters(directory, 1, 2, 3);
+            for (var line : List.of("leader transfer 1", "security enable --yes")) {
+                var cli = CliNodes.root(cluster.data(1));
+                assertEquals(ExitCode.OK, cli.run((line + " --timeout 2m").split(" ", -1)), cli::err);
+            }
+
+            // When
+            var result = restart(
+                    cluster, "--run", supervisor.command("{id}", "new"), "--undo", supervisor.command("{id}", "old"));
+
+            // Then
+            assertEquals(ExitCode.CONDITION_FALSE.code(), result.code(), result::err);
+            assertEquals(List.of("2 new", "3 new", "1 new", "1 old", "3 old", "2 old"), supervisor.requests());
+            assertEquals(List.of("undone", "undone", "undone"), column(result, "state"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void restartsAStandaloneNodeOnlyIfConfirmedAndNoticesACommandWithoutEffect() throws Exception {
+        // Given
+        try (var cluster = new ProcessCluster(CliNodes.SERVE);
+                var supervisor = new NodeSupervisor(cluster, (id, _) -> {
+                    CliNodes.startStandalone(cluster, id, cluster.data(id));
+                    return 0;
+                })) {
+            cluster.useDirectory(1, directory.resolve("data"));
+            CliNodes.startStandalone(cluster, 1, cluster.data(1));
+            var command = supervisor.command("{id}", "same");
+
+            // When
+            var unconfirmed = restart(cluster, "--run", command);
+            var idle = restart(cluster, "--run", "true", "--undo", command, "--yes", "--timeout", "3s");
+
+            // Then
+            assertEquals(ExitCode.REFUSED.code(), unconfirmed.code(), unconfirmed::err);
+            assertTrue(unconfirmed.err().contains("unavailable while that node restarts"), unconfirmed::err);
+            assertEquals(ExitCode.CONDITION_FALSE.code(), idle.code(), idle::err);
+            assertTrue(idle.err().contains("has not restarted node 1"), idle::err);
+            assertFalse(new ObjectMapper().readTree(idle.out()).path("changed").asBoolean(true));
+            assertEquals(List.of(), supervisor.requests());
+
+            // When
+            var confirmed = restart(cluster, "--run", command, "--yes");
+
+            // Then
+            assertEquals(0, confirmed.code(), confirmed::err);
+            assertEquals(List.of("1 same"), supervisor.requests());
+        }
+    }
+
+    private Tool.Result restart(ProcessCluster cluster, String... options) throws IOException, InterruptedException {
+        var words = new ArrayList<>(List.of("cluster", "restart", "--settle", "500ms", "-o", "json"));
+        words.addAll(List.of(options));
+        return new Tool(ProgramCommand.of(words).toArray(String[]::new))
+                .home(directory)
+                .env("TAKHIN_BOOTSTRAP", "unix:" + cluster.data(1).resolve("admin.sock"))
+                .deadline(8, TimeUnit.MINUTES)
+                .run("");
+    }
+
+    private static List<String> column(Tool.Result result, String member) throws IOException {
+        return new ObjectMapper()
+                .readTree(result.out())
+                .path("nodes")
+                .valueStream()
+                .map(node -> node.path(member).asText())
+                .toList();
+    }
+
+    private static List<NodeList.Node> nodes(ProcessCluster cluster) {
+        return cluster.call(1, AdminMethods.NODE_LIST, new NodeList.Request()).nodes();
+    }
+
+    /** A node as it reports itself; ids begin at 1. */
+    private static NodeList.Node node(ProcessCluster cluster, int id) {
+        return cluster.call(id, AdminMethods.NODE_LIST, new NodeList.Request())
+                .nodes()
+                .get(id - 1);
+    }
+
+    private static List<String> versions(ProcessCluster cluster) {
+        return cluster.ids().stream()
+                .map(id -> node(cluster, id).version())
+                .distinct()
+                .toList();
+    }
+}
