@@ -32,9 +32,8 @@ class SecretsIT {
           chmod 600 mine/$1
         }
         for name in alice wrong changed; do secret $name; done
-        (umask 077; echo 'legacy:file-S3CRET' >mine/users)
         TAKHIN_LOGGING_LEVEL=trace TAKHIN_KAFKA_PROTOCOL=sasl-plaintext TAKHIN_KAFKA_SASL_MECHANISMS=PLAIN,SCRAM-SHA-256 \\
-          TAKHIN_KAFKA_SASL_USERS_FILE=$PWD/mine/users ./takhin serve --dev --data-dir data --admin 127.0.0.1:0 --kafka 127.0.0.1:0 \\
+          ./takhin serve --dev --data-dir data --admin 127.0.0.1:0 --kafka 127.0.0.1:0 \\
           -o json >shown/ready 2>shown/daemon &
         daemon=$!
         until [ -s shown/ready ]; do read -rt 0.1 <> <(:) || kill -0 $daemon; done
@@ -64,7 +63,7 @@ class SecretsIT {
         ./takhin login alice --password-file mine/wrong --yes >shown/login 2>&1 || true
         ./takhin batch commands >shown/batch 2>&1 || true
         (umask 077; ./takhin token create --user alice >mine/token)
-        for login in alice:alice alice:wrong legacy:file; do
+        for login in alice:alice alice:wrong nobody:wrong; do
           kcat -b $kafka -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=PLAIN -X sasl.username=${login%:*} \\
             -X sasl.password=${login#*:}-S3CRET -m 3 -L >>shown/kcat 2>&1 || true
         done

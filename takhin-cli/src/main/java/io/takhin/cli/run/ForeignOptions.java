@@ -3,7 +3,10 @@ package io.takhin.cli.run;
 import java.util.List;
 import java.util.Optional;
 
-/** The options that users of kcat, rpk, etcdctl and Kafka's scripts would type, and what to type instead. */
+/**
+ * The options that users of kcat, rpk, etcdctl, Kafka's scripts and earlier releases would type, and what to type
+ * instead.
+ */
 final class ForeignOptions {
     /**
      * One piece of advice.
@@ -72,7 +75,7 @@ final class ForeignOptions {
             new Advice("topic (create|alter)", "--replicas", "use --replication-factor N"),
             new Advice(
                     "topic (create|alter|set-defaults)",
-                    "--add-config --topic-config",
+                    "--add-config --topic-config --set",
                     "use --config NAME=VALUE, once for each"),
             new Advice("topic (alter|set-defaults)", "--delete-config --delete", "use --remove NAME"),
             new Advice("topic alter", "--partitions -p", "run takhin topic add-partitions"),
@@ -83,6 +86,10 @@ final class ForeignOptions {
             new Advice("topic trim", "--offset", "use --to OFFSET"),
             new Advice("user (create|alter)", "--superuser", "use --super"),
             new Advice("user (create|passwd)|login", "--password", "use --password-file FILE, or omit it to be asked"),
+            new Advice(
+                    "health", "--accept-defaults", "omit it: takhin topic set-defaults changes the defaults of topics"),
+            new Advice(
+                    "init", "--cluster-id", "omit it: a new cluster gets a random id, which takhin cluster info shows"),
             new Advice("webhook set", "--url", "use --url-file FILE, or omit it to be asked"),
             new Advice(
                     ANY,

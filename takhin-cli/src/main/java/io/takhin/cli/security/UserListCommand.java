@@ -24,7 +24,6 @@ public record UserListCommand(Clients clients) implements Command {
     @Override
     public Description description() {
         return Description.of("user list", "list the cluster's users by name")
-                .details("Users in a node's kafka.saslUsersFile are not listed: only that node knows them.")
                 .exits(ExitCode.NO_LEADER)
                 .example("takhin user list", "all users")
                 .output(UserList.Reply.class)

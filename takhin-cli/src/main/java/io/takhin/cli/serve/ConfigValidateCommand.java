@@ -32,7 +32,7 @@ public final class ConfigValidateCommand implements Command {
         return Description.of("config validate", "check a configuration file of the daemon")
                 .details("Reports all problems at once, each with key, value and line, and exits 2. It accepts a file"
                         + " only if takhin serve does, for a new data directory. The environment is ignored, files with"
-                        + " certificates and users are read, and addresses are not tried.")
+                        + " certificates are read, and addresses are not tried.")
                 .arguments(FILE)
                 .example("takhin config validate /etc/takhin/takhin.yaml", "before restarting the service")
                 .output(ConfigValidation.class)

@@ -32,9 +32,6 @@ public record TopicAlterCommand(Clients clients) implements Command {
     private static final Option<List<Map.Entry<String, String>>> SET = Option.list(
                     "-c, --config", "NAME=VALUE", "set a config, as in topic create; repeatable", Values::pair)
             .completing(TopicConfigs.SETTINGS);
-    private static final Option<List<Map.Entry<String, String>>> SET_ALIAS = Option.list(
-                    "--set", "NAME=VALUE", "the same as --config", Values::pair)
-            .completing(TopicConfigs.SETTINGS);
     private static final Option<List<String>> REMOVE = Option.list(
                     "--remove", "NAME", "reset a config to its default; repeatable", Values::text)
             .completing(TopicConfigs.NAMES);
@@ -64,7 +61,7 @@ public record TopicAlterCommand(Clients clients) implements Command {
                 .details("Durations and sizes take units, as in 7d or 10GiB. A change that deletes stored records or"
                         + " replicas says so and asks for confirmation, unless --yes is given.")
                 .arguments(TopicOptions.TOPIC)
-                .options(SET, SET_ALIAS, REMOVE, REPLICATION, DryRun.OPTION)
+                .options(SET, REMOVE, REPLICATION, DryRun.OPTION)
                 .exits(ExitCode.NOT_FOUND, ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin topic alter orders -c retention.ms=1d", "keep records for a day")
                 .example("takhin topic alter orders --remove retention.ms --dry-run", "what would change")
@@ -76,10 +73,7 @@ public record TopicAlterCommand(Clients clients) implements Command {
     @Override
     public void run(Invocation invocation) throws IOException, InterruptedException {
         var remove = invocation.get(REMOVE);
-        var set = settings(
-                Stream.concat(invocation.get(SET).stream(), invocation.get(SET_ALIAS).stream())
-                        .toList(),
-                remove);
+        var set = settings(invocation.get(SET), remove);
         var replicas = invocation.get(REPLICATION) == 0 ? null : invocation.get(REPLICATION);
         if (set.isEmpty() && remove.isEmpty() && replicas == null) {
             throw TakhinException.of(

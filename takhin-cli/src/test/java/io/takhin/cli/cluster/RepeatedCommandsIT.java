@@ -34,7 +34,7 @@ class RepeatedCommandsIT {
             var lines = List.of(
                     "topic create a -p 1 --if-not-exists",
                     "topic create a b -p 1 --if-not-exists",
-                    "topic alter a --set retention.ms=1000000",
+                    "topic alter a --config retention.ms=1000000",
                     "topic add-partitions a --total 2",
                     "topic set-defaults -c retention.ms=86400000",
                     "topic trim full --to end",

@@ -37,6 +37,7 @@ class MigrationGuideIT {
         sasl.mechanism=SCRAM-SHA-256
         sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="reader" password="S3CRET";
         END
+        echo S3CRET | takhin user create reader --password-file - --bootstrap $SOURCE
         takhin batch --bootstrap $SOURCE - <<END
         topic create orders --partitions 1
         produce orders --file numbers
@@ -73,15 +74,8 @@ class MigrationGuideIT {
         try (var source = new ProcessCluster(CliNodes.SERVE);
                 var target = new ProcessCluster(CliNodes.SERVE)) {
             // Given
-            var users = Files.writeString(directory.resolve("users"), "reader:S3CRET\n");
-            Files.setPosixFilePermissions(users, PosixFilePermissions.fromString("rw-------"));
-            source.environment(Map.of(
-                    "TAKHIN_KAFKA_PROTOCOL",
-                    "sasl-plaintext",
-                    "TAKHIN_KAFKA_SASL_MECHANISMS",
-                    "SCRAM-SHA-256",
-                    "TAKHIN_KAFKA_SASL_USERS_FILE",
-                    users.toString()));
+            source.environment(
+                    Map.of("TAKHIN_KAFKA_PROTOCOL", "sasl-plaintext", "TAKHIN_KAFKA_SASL_MECHANISMS", "SCRAM-SHA-256"));
             source.startVoters(Files.createDirectory(directory.resolve("source")), 1);
             target.startVoters(Files.createDirectory(directory.resolve("target")), 1);
             Files.write(

@@ -75,7 +75,7 @@ class CommandLineTest {
                 "topic create a -c x|--config: invalid setting \"x\": expected NAME=VALUE",
                 "topic create a -c x=1 -c x=2|--config: x is given more than once",
                 "topic alter a|no change given: add --config NAME=VALUE, --remove NAME or --replication-factor N",
-                "topic alter a --set x=1 --remove x|config x is given more than once",
+                "topic alter a --config x=1 --remove x|config x is given more than once",
                 "topic add-partitions a|--total: missing value: N",
                 "topic trim a --to middle|--to: invalid offset \"middle\": expected start, end, N, -N (before the"
                         + " end), -5m (before now) or a time such as 2026-01-31T12:00:00Z",

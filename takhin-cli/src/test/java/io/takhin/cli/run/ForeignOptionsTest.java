@@ -32,6 +32,10 @@ class ForeignOptionsTest {
                 "consume --topic orders | name the topic as an argument",
                 "produce orders -Z | to write a tombstone",
                 "group seek billing --to-earliest | use --to start",
+                "topic alter orders --set retention.ms=1d | use --config NAME=VALUE",
+                "health --accept-defaults | takhin topic set-defaults",
+                "init --cluster-id abc | a random id",
+                "schema topic describe | did you mean takhin output-schema topic describe?",
                 "topic list --bootstrap-server db1:9092 | admin address"
             })
     void aGuessedOptionGetsAdvice(String line, String advice) {

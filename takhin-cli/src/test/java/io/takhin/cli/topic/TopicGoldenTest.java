@@ -22,7 +22,7 @@ class TopicGoldenTest {
                 "topic create orders",
                 "topic list",
                 "topic describe orders",
-                "topic alter orders --remove cleanup.policy --set retention.ms=86400000",
+                "topic alter orders --remove cleanup.policy --config retention.ms=86400000",
                 "topic add-partitions orders --total 24",
                 "topic trim orders --to end --yes",
                 "topic delete orders payments --if-exists --yes")) {

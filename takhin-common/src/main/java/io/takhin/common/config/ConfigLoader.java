@@ -242,8 +242,7 @@ public final class ConfigLoader {
                         "each key has its own variable, such as "
                                 + key.members("name").getFirst().variable()));
             } else if (ofSection(name)) {
-                problems.add(
-                        new ConfigProblem(origin, "", "unknown key" + nearest(name, List.copyOf(byVariable.keySet()))));
+                problems.add(new ConfigProblem(origin, "", unknown(name, List.copyOf(byVariable.keySet()))));
             }
         });
     }
@@ -305,7 +304,12 @@ public final class ConfigLoader {
     }
 
     private void unknown(Origin origin, String path, List<String> known) {
-        problems.add(new ConfigProblem(origin, path, "unknown key" + nearest(path, known)));
+        problems.add(new ConfigProblem(origin, path, unknown(path, known)));
+    }
+
+    /** The problem with a path or a variable that belongs to no key. */
+    private static String unknown(String name, List<String> known) {
+        return RemovedKeys.advice(name).orElseGet(() -> "unknown key" + nearest(name, known));
     }
 
     private static String nearest(String text, List<String> known) {

@@ -26,8 +26,8 @@ public record KafkaConfig(
 
         @Setting("")
         @Doc("PEM file with this node's certificate and its chain, for ssl and sasl-ssl. The files for TLS are"
-                + " reloaded within seconds of a change, saslUsersFile when the node starts. If this and tlsKeyFile are"
-                + " empty: the certificate that the cluster's own CA issued to the node.")
+                + " reloaded within seconds of a change. If this and tlsKeyFile are empty: the certificate that the"
+                + " cluster's own CA issued to the node.")
         String tlsCertificateFile,
 
         @Setting("")
@@ -47,11 +47,6 @@ public record KafkaConfig(
         @Doc("SASL mechanisms for sasl-plaintext and sasl-ssl: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512. OAUTHBEARER,"
                 + " for tokens, is always available; name only that one to allow no passwords.")
         List<String> saslMechanisms,
-
-        @Setting("")
-        @Doc("Users for all mechanisms: a file with one NAME:PASSWORD per line, readable only by its owner"
-                + " (chmod 600). Lines that start with # are comments.")
-        String saslUsersFile,
 
         @Setting("")
         @Doc("Additional listeners by name, e.g. for clients outside the network. Each has the keys above with the"
@@ -136,8 +131,7 @@ public record KafkaConfig(
                         tlsKeyFile,
                         tlsClientAuth,
                         tlsClientCaFile,
-                        saslMechanisms,
-                        saslUsersFile));
+                        saslMechanisms));
         listeners.forEach(all::putIfAbsent);
         return Collections.unmodifiableMap(all);
     }

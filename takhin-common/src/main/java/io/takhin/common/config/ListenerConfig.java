@@ -14,8 +14,7 @@ public record ListenerConfig(
         String tlsKeyFile,
         KafkaConfig.ClientAuth tlsClientAuth,
         String tlsClientCaFile,
-        List<String> saslMechanisms,
-        String saslUsersFile) {
+        List<String> saslMechanisms) {
 
     /** The name of the listener that section {@code kafka} itself configures. */
     public static final String DEFAULT_NAME = "default";

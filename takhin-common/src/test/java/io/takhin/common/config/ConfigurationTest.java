@@ -54,7 +54,6 @@ class ConfigurationTest {
                                 KafkaConfig.ClientAuth.NONE,
                                 "",
                                 List.of("SCRAM-SHA-256", "SCRAM-SHA-512"),
-                                "",
                                 Map.of(),
                                 10_000,
                                 5000,
@@ -68,7 +67,7 @@ class ConfigurationTest {
                                 10_000),
                         "{listen: '0.0.0.0:0', advertised: 'k:9092', protocol: sasl-ssl, tlsCertificateFile: c.pem,"
                                 + " tlsKeyFile: k.pem, tlsClientAuth: required, tlsClientCaFile: ca.pem,"
-                                + " saslMechanisms: [PLAIN, SCRAM-SHA-512], saslUsersFile: u,"
+                                + " saslMechanisms: [PLAIN, SCRAM-SHA-512],"
                                 + " listeners: {external: {listen: '[::]:9094', advertised: 'e:9094', protocol: ssl,"
                                 + " tlsCertificateFile: e.pem, saslMechanisms: [PLAIN]}},"
                                 + " maxConnections: 3, maxConnectionsPerAddress: 2,"
@@ -85,7 +84,6 @@ class ConfigurationTest {
                                 KafkaConfig.ClientAuth.REQUIRED,
                                 "ca.pem",
                                 List.of("PLAIN", "SCRAM-SHA-512"),
-                                "u",
                                 Map.of(
                                         "external",
                                         new ListenerConfig(
@@ -96,8 +94,7 @@ class ConfigurationTest {
                                                 "",
                                                 KafkaConfig.ClientAuth.NONE,
                                                 "",
-                                                List.of("PLAIN"),
-                                                "")),
+                                                List.of("PLAIN"))),
                                 3,
                                 2,
                                 Duration.ofSeconds(2),
@@ -399,7 +396,7 @@ class ConfigurationTest {
                 .filter(value -> value.key().path().startsWith("kafka.listeners."))
                 .map(value -> value.origin().kind())
                 .toList();
-        assertEquals(9, origins.size());
+        assertEquals(8, origins.size());
         assertEquals(List.of(Origin.Kind.FILE, Origin.Kind.ENVIRONMENT, Origin.Kind.DEFAULT), origins.subList(0, 3));
     }
 
@@ -464,6 +461,24 @@ class ConfigurationTest {
                 "kafka.listeners.c: expected a mapping",
                 "kafka.listeners.d.listen: \"x\" is not a valid address")) {
             assertTrue(message.contains(expected), () -> expected + " in: " + message);
+        }
+    }
+
+    @Test
+    void refusesAFileOfUsersWhereverItIsNamedAndSaysWhatReplacesIt() {
+        // When
+        var problems = List.of(
+                problems("kafka: {saslUsersFile: u}", Map.of(), Map.of()),
+                problems("kafka: {listeners: {outside: {saslUsersFile: u}}}", Map.of(), Map.of()),
+                problems("", Map.of(), Map.of("TAKHIN_KAFKA_SASL_USERS_FILE", "u")),
+                problems("", Map.of(), Map.of("TAKHIN_KAFKA_LISTENERS_FAR_AWAY_SASL_USERS_FILE", "u")));
+
+        // Then
+        for (var problem : problems) {
+            assertTrue(
+                    problem.contains("this key was removed: create the file's users with takhin user create, and then"
+                            + " delete the key"),
+                    problem);
         }
     }
 

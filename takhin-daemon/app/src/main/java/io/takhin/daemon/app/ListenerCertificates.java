@@ -47,7 +47,7 @@ final class ListenerCertificates implements AutoCloseable {
         LOG.atInfo().addKeyValue("listener", name).log("New connections use the renewed certificate");
     }
 
-    /** Reads a listener's files for TLS and logins, see {@link KafkaSecurity#of}. */
+    /** Reads a listener's files for TLS, see {@link KafkaSecurity#of}. */
     static ListenerSecurity security(String name, ListenerConfig listener, NodeSecurity node) {
         var security = KafkaSecurity.of(
                 name, listener, node::state, node.certificates()::context, node.logins(), node.audit());

@@ -97,12 +97,12 @@ class KafkaSecurityTest {
     @Test
     void refusesSettingsThatWouldDoNothing() throws IOException {
         // When
-        var message = refusal(load("tlsKeyFile: k, tlsClientAuth: required, saslUsersFile: u"));
+        var message = refusal(load("tlsKeyFile: k, tlsClientAuth: required"));
 
         // Then
         assertEquals(
                 "kafka.tlsKeyFile: k has no effect with protocol plaintext; kafka.tlsClientAuth: required has no"
-                    + " effect with protocol plaintext; kafka.saslUsersFile: u has no effect with protocol plaintext",
+                        + " effect with protocol plaintext",
                 message);
     }
 
@@ -133,12 +133,9 @@ class KafkaSecurityTest {
     }
 
     @Test
-    void showsNoPasswordsInItsTexts() throws IOException {
-        // Given
-        var users = file("users", "alice:wonderland\n", "rw-------");
-
+    void describesItsUsersOnlyByNumbers() throws IOException {
         // When
-        var configuration = load("protocol: sasl-plaintext, saslUsersFile: " + users);
+        var configuration = load("protocol: sasl-plaintext");
         var security = KafkaSecurity.of(
                 "default",
                 Objects.requireNonNull(configuration.kafka().allListeners().get("default")),
@@ -149,7 +146,7 @@ class KafkaSecurityTest {
 
         // Then
         assertEquals(
-                "SASL_PLAINTEXT [SCRAM-SHA-256, SCRAM-SHA-512], 1 configured users, authorization OFF, 0 users, 0 ACLs",
+                "SASL_PLAINTEXT [SCRAM-SHA-256, SCRAM-SHA-512], authorization OFF, 0 users, 0 ACLs",
                 security.toString());
     }
 }

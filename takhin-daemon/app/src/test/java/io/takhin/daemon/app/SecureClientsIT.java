@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.takhin.common.admin.security.SecurityMethods;
+import io.takhin.common.admin.security.UserPut;
 import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.tls.KeyPairFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -93,16 +94,11 @@ class SecureClientsIT {
     @ValueSource(strings = {"sasl-ssl", "sasl-plaintext"})
     void servesClientsThatLogInAndTellsOthersAtOnceThatTheyMayNot(String protocol) throws Exception {
         // Given
-        var users = directory.resolve(protocol + ".users");
-        Files.writeString(users, "# for a test\nalice:" + PASSWORD + "\n");
-        Files.setPosixFilePermissions(users, PosixFilePermissions.fromString("rw-------"));
         var environment = new HashMap<>(Map.of(
                 "TAKHIN_KAFKA_PROTOCOL",
                 protocol,
                 "TAKHIN_KAFKA_SASL_MECHANISMS",
                 "PLAIN,SCRAM-SHA-256",
-                "TAKHIN_KAFKA_SASL_USERS_FILE",
-                users.toString(),
                 "TAKHIN_TOPICS_AUTO_CREATE",
                 "true"));
         if (protocol.equals("sasl-ssl")) {
@@ -111,6 +107,10 @@ class SecureClientsIT {
             environment.put("TAKHIN_KAFKA_TLS_KEY_FILE", node.key().toString());
         }
         try (var daemon = ProcessCluster.startClusterOfOne(directory.resolve(protocol), environment)) {
+            daemon.call(
+                    1,
+                    SecurityMethods.USER_PUT,
+                    new UserPut.Request("alice", PASSWORD, false, UserPut.Before.MISSING, false));
             var base = config(daemon, protocol.toUpperCase(Locale.ROOT).replace('-', '_'));
 
             // When

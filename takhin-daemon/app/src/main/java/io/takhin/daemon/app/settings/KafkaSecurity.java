@@ -112,9 +112,6 @@ public final class KafkaSecurity {
         if (listener.protocol().usesSasl()) {
             details.addAll(new TreeSet<>(listener.saslMechanisms()));
         }
-        if (!listener.saslUsersFile().isEmpty()) {
-            details.add("a file of users");
-        }
         if (listener.protocol().withTls()) {
             details.add(
                     usesClusterCertificate(listener)
@@ -171,20 +168,7 @@ public final class KafkaSecurity {
         if (kafka.saslMechanisms().isEmpty()) {
             problem("saslMechanisms", "without a mechanism no client can log in");
         }
-        return new SaslUsers(fileUsers(), cluster, logins, audit);
-    }
-
-    private Map<String, String> fileUsers() {
-        if (kafka.saslUsersFile().isEmpty()) {
-            return Map.of();
-        }
-        var text = secret("saslUsersFile", kafka.saslUsersFile());
-        try {
-            return text.isEmpty() ? Map.of() : UsersFile.parse(text);
-        } catch (IllegalArgumentException e) {
-            problem("saslUsersFile", kafka.saslUsersFile() + ": " + e.getMessage());
-            return Map.of();
-        }
+        return new SaslUsers(cluster, logins, audit);
     }
 
     /** Reports settings without effect, which would suggest that connections are more secure than they are. */
@@ -198,9 +182,6 @@ public final class KafkaSecurity {
         }
         if (!kafka.protocol().withTls() && kafka.tlsClientAuth() != KafkaConfig.ClientAuth.NONE) {
             unused("tlsClientAuth", RecordShape.enumName(kafka.tlsClientAuth()));
-        }
-        if (!kafka.protocol().usesSasl()) {
-            unused("saslUsersFile", kafka.saslUsersFile());
         }
     }
 

@@ -10,7 +10,6 @@ import io.takhin.daemon.port.security.PasswordLogins;
 import io.takhin.daemon.port.security.TokenText;
 import java.net.InetAddress;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -19,40 +18,32 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The users that can log in: those of the cluster and those in this node's configuration. If a user exists in both,
- * only the cluster's password is valid. Thread-safe.
- */
+/** The users that can log in: those of the cluster and those of an identity provider. Thread-safe. */
 public final class SaslUsers {
 
     private static final long PROBE_SESSION_MS = 60_000;
 
-    private final Map<String, String> passwords;
     private final Supplier<SecurityState> cluster;
     private final PasswordLogins logins;
     private final AuditTrail audit;
     private final Optional<IdentityProvider> provider;
 
     /**
-     * Combines the configured users with the cluster's users.
+     * Accepts the cluster's users.
      *
-     * @param passwords user names and passwords from this node's configuration
      * @param cluster the current security state of the cluster
      * @param logins checks passwords against the cluster's keys
      * @param audit records failed logins
      */
-    public SaslUsers(
-            Map<String, String> passwords, Supplier<SecurityState> cluster, PasswordLogins logins, AuditTrail audit) {
-        this(passwords, cluster, logins, audit, Optional.empty());
+    public SaslUsers(Supplier<SecurityState> cluster, PasswordLogins logins, AuditTrail audit) {
+        this(cluster, logins, audit, Optional.empty());
     }
 
     private SaslUsers(
-            Map<String, String> passwords,
             Supplier<SecurityState> cluster,
             PasswordLogins logins,
             AuditTrail audit,
             Optional<IdentityProvider> provider) {
-        this.passwords = Map.copyOf(passwords);
         this.cluster = cluster;
         this.logins = logins;
         this.audit = audit;
@@ -61,7 +52,7 @@ public final class SaslUsers {
 
     /** Returns a copy that also accepts the users of an identity provider. */
     SaslUsers with(IdentityProvider added) {
-        return new SaslUsers(passwords, cluster, logins, audit, Optional.of(added));
+        return new SaslUsers(cluster, logins, audit, Optional.of(added));
     }
 
     /** The provider that has to verify a bearer token; empty if {@link #token} decides. */
@@ -82,16 +73,8 @@ public final class SaslUsers {
 
     /** Whether a password is correct. Takes equally long for a wrong one and for an unknown user. */
     CompletableFuture<Boolean> check(InetAddress address, String name, String password) {
-        return logins.check(address, name, password, keys -> {
-            var stored = cluster.get().keysOf(name);
-            return keys.matches(stored, password)
-                    .thenApply(matches -> matches || (stored.isEmpty() && isConfigured(name, password)));
-        });
-    }
-
-    private boolean isConfigured(String name, String password) {
-        var known = passwords.get(name);
-        return known != null && Utils.isEqualConstantTime(password.toCharArray(), known.toCharArray());
+        return logins.check(
+                address, name, password, keys -> keys.matches(cluster.get().keysOf(name), password));
     }
 
     /** Slows down logins after failures, and counts failures, for logins that {@link #check} doesn't decide. */
@@ -121,19 +104,19 @@ public final class SaslUsers {
     }
 
     boolean exists(String name) {
-        return cluster.get().users().containsKey(name) || passwords.containsKey(name);
+        return cluster.get().users().containsKey(name);
     }
 
     /**
      * The credentials for the SCRAM mechanisms among {@code mechanisms}. They reflect changes of the cluster's users.
      */
     CredentialCache scramCredentials(Collection<String> mechanisms) {
-        return new ScramUsers(mechanisms, passwords, cluster);
+        return new ScramUsers(mechanisms, cluster);
     }
 
     /** Contains only numbers, no names or passwords. */
     @Override
     public String toString() {
-        return passwords.size() + " configured users, " + cluster.get();
+        return cluster.get().toString();
     }
 }

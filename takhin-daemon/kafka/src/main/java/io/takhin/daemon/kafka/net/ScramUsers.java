@@ -28,16 +28,13 @@ final class ScramUsers extends CredentialCache {
 
     private final Map<String, Keys> caches = new HashMap<>();
 
-    ScramUsers(Collection<String> mechanisms, Map<String, String> passwords, Supplier<SecurityState> cluster) {
+    ScramUsers(Collection<String> mechanisms, Supplier<SecurityState> cluster) {
         // The fallback while the cluster has no salt secret.
         var own = SaltSecret.draw();
         for (var name : mechanisms) {
             var mechanism = ScramMechanism.forMechanismName(name);
             if (mechanism != null) {
-                var cache = new Keys(mechanism, cluster, own);
-                passwords.forEach((user, password) ->
-                        cache.put(user, formatter(mechanism).generateCredential(password, mechanism.minIterations())));
-                caches.put(name, cache);
+                caches.put(name, new Keys(mechanism, cluster, own));
             }
         }
     }
@@ -56,7 +53,7 @@ final class ScramUsers extends CredentialCache {
         }
     }
 
-    /** The credentials of one mechanism. The cache contains those of this node's configuration. */
+    /** The credentials of one mechanism. They are looked up in the cluster's state for each login. */
     private static final class Keys extends Cache<ScramCredential> {
 
         /** The length of Kafka's random salts. */
@@ -76,16 +73,12 @@ final class ScramUsers extends CredentialCache {
         @Override
         public ScramCredential get(String user) {
             var state = cluster.get();
-            var stored = state.keysOf(user);
-            var keys = stored.get(mechanism.mechanismName());
+            var keys = state.keysOf(user).get(mechanism.mechanismName());
             if (keys != null) {
                 return new ScramCredential(
                         decoded(keys.salt()), decoded(keys.storedKey()), decoded(keys.serverKey()), keys.iterations());
             }
-            @Nullable ScramCredential configured = stored.isEmpty() ? super.get(user) : null;
-            return configured == null
-                    ? unknownUser(state.secret().isEmpty() ? ownSecret : state.secret(), user)
-                    : configured;
+            return unknownUser(state.secret().isEmpty() ? ownSecret : state.secret(), user);
         }
 
         private ScramCredential unknownUser(String secret, String user) {

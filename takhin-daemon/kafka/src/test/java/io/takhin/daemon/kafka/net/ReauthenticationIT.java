@@ -66,7 +66,7 @@ class ReauthenticationIT {
                 false,
                 new TreeMap<>(),
                 List.of());
-        var users = new SaslUsers(Map.of(), () -> state, new PasswordLogins(new ScramPasswords()), new AuditLog());
+        var users = new SaslUsers(() -> state, new PasswordLogins(new ScramPasswords()), new AuditLog());
         var security = ListenerSecurity.of("SASL_PLAINTEXT", Map.of(), List.of(), users);
         listener = KafkaListeners.bind(
                 List.of(new ListenerSettings(

@@ -67,7 +67,7 @@ class SaslLoginTest {
     @BeforeEach
     void start() throws Exception {
         var limits = ListenerLimits.DEFAULT;
-        var users = new SaslUsers(Map.of("alice", "secret"), () -> SecurityState.NONE, logins, new AuditLog());
+        var users = new SaslUsers(() -> SecurityState.NONE, logins, new AuditLog());
         listener = KafkaListeners.bind(
                 List.of(new ListenerSettings(
                         "default",
@@ -137,7 +137,7 @@ class SaslLoginTest {
                 // Then
                 assertEquals(Errors.NONE, answer(other));
             }
-            check.complete(false);
+            check.complete(true);
             assertEquals(Errors.NONE, answer(waiting));
         }
     }
@@ -148,7 +148,7 @@ class SaslLoginTest {
             try (var client = connect("PLAIN")) {
                 // When
                 send(client, message);
-                nextCheck().complete(false);
+                nextCheck().complete(message.endsWith("secret"));
 
                 // Then
                 assertEquals(Errors.SASL_AUTHENTICATION_FAILED, answer(client));
