@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.testing.Tally;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * One of three nodes is killed at each step of writing to its disk, while all of them produce, and topics are created,
  * trimmed and deleted. {@code -Dtakhin.points=all} tests all steps, {@code -Dtakhin.rounds} repeats them, and any other
- * value is a comma-separated list of {@link FaultPoint}s.
+ * value is a comma-separated list of {@link FaultPoint}s. A point that the node does not reach fails the test.
  */
 @Tag("long")
 class FaultPointIT {
@@ -32,31 +31,6 @@ class FaultPointIT {
      */
     private static final List<String> SOME = List.of("snapshot created .tmp", "raft deleted log_");
 
-    private static final List<String> OTHERS = List.of(
-            "copy after 2",
-            "flush after 1",
-            "release before 1",
-            "trimTo after 2",
-            "installed before 1",
-            "flush before 1",
-            "flush before 3",
-            "snapshot created 1",
-            "release after 1",
-            "trimTo before 2",
-            "installed after 2",
-            "place before 1",
-            "place after 1",
-            "appendCommitted before 20",
-            "appendCommitted after 20",
-            "raft created log_inprogress",
-            "release after 2",
-            "trimTo before 9",
-            "restartCopy before 1",
-            "restartCopy after 1",
-            "copy before 1",
-            "copy after 1",
-            "installed after 1");
-
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
@@ -65,18 +39,12 @@ class FaultPointIT {
         return switch (wanted) {
             case "" -> SOME;
             case "all" ->
-                Stream.generate(() -> Stream.concat(SOME.stream(), OTHERS.stream()))
+                Stream.generate(FaultPoint.ALL::stream)
                         .limit(Integer.getInteger("takhin.rounds", 1))
                         .flatMap(all -> all)
                         .toList();
             default -> List.of(wanted.split(",", -1));
         };
-    }
-
-    /** Most points run only in soak runs, so a renamed method would go unnoticed for long. */
-    @Test
-    void namesOnlyPointsThatExist() {
-        OTHERS.forEach(point -> assertTrue(FaultPoint.exists(point), point));
     }
 
     @Test
@@ -96,7 +64,8 @@ class FaultPointIT {
             // When
             for (var point : points()) {
                 if (FaultPoint.isTransfer(point)) {
-                    awaitPurge(nodes);
+                    RaftLogFiles.awaitPurge(
+                            List.of(nodes.cluster().data(1), nodes.cluster().data(2)));
                 }
                 reach(nodes, point);
             }
@@ -124,23 +93,6 @@ class FaultPointIT {
                     () -> point + "\n" + nodes.cluster().tail(VICTIM));
         }
         assertEquals(FaultPoint.EXIT, ended, point);
-    }
-
-    /** Waits until no other node's Raft logs have the entries that the victim lacks. */
-    private static void awaitPurge(ProducerWorkload nodes) {
-        var others = ProducerWorkload.IDS.stream().filter(id -> id != VICTIM).toList();
-        for (int group = 0; group < NodeProcess.DATA_GROUPS; group++) {
-            int number = group;
-            long missed = others.stream()
-                    .mapToLong(
-                            id -> RaftLogFiles.newestFileStart(nodes.cluster().data(id), number))
-                    .max()
-                    .orElseThrow();
-            RaftFixture.await(
-                    "the Raft logs of group " + group + " are purged behind entry " + missed,
-                    Duration.ofMinutes(2),
-                    () -> others.stream()
-                            .allMatch(id -> RaftLogFiles.start(nodes.cluster().data(id), number) > missed));
-        }
+        System.out.println("reached " + point);
     }
 }

@@ -9,14 +9,17 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchEvent;
+import java.nio.file.WatchService;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A point at which a node crashes as if it was killed, in three words:
@@ -29,39 +32,69 @@ import java.util.stream.Stream;
  * raft deleted|created PREFIX a file of a data group's Raft log, likewise
  * </pre>
  */
-final class FaultPoint {
+final class FaultPoint implements AutoCloseable {
 
     static final String PROPERTY = "takhin.point";
 
     /** The exit code at a fault point. */
     static final int EXIT = 77;
 
+    /** The points that a soak run tests. */
+    static final List<String> ALL = List.of(
+            "snapshot created .tmp",
+            "raft deleted log_",
+            "copy after 2",
+            "flush after 1",
+            "release before 1",
+            "trimTo after 2",
+            "installed before 1",
+            "flush before 1",
+            "flush before 3",
+            "snapshot created 1",
+            "release after 1",
+            "trimTo before 2",
+            "installed after 2",
+            "place before 1",
+            "place after 1",
+            "appendCommitted before 20",
+            "appendCommitted after 20",
+            "raft created log_inprogress",
+            "release after 2",
+            "trimTo before 9",
+            "restartCopy before 1",
+            "restartCopy after 1",
+            "copy before 1",
+            "copy after 1",
+            "installed after 1");
+
+    private static final Pattern FORM =
+            Pattern.compile("(snapshot|raft) (created|deleted) \\S+|\\w+ (before|after) [1-9]\\d*");
+
     private final String what;
     private final String when;
     private final String which;
+    private final Runnable reached;
     private final AtomicInteger calls = new AtomicInteger();
     private volatile boolean armed;
+    private @Nullable WatchService watcher;
 
-    private FaultPoint(String what, String when, String which) {
-        this.what = what;
-        this.when = when;
-        this.which = which;
+    /** A point at which the node runs {@code reached}. The empty text is a point that is never reached. */
+    FaultPoint(String point, Runnable reached) {
+        if (!point.isEmpty() && !FORM.matcher(point).matches()) {
+            throw new IllegalArgumentException("invalid fault point: " + point);
+        }
+        var words = point.isEmpty() ? new String[] {"", "", ""} : point.split(" ", 3);
+        this.what = words[0];
+        this.when = words[1];
+        this.which = words[2];
+        this.reached = reached;
         this.armed = isTransfer(what);
     }
 
-    /** The fault point that this process was started with; without one it is never reached. */
+    /** The fault point that this process was started with, and at which it ends. */
     static FaultPoint ofThisProcess() {
-        var words = System.getProperty(PROPERTY, "").split(" ", 3);
-        return words.length == 3 ? new FaultPoint(words[0], words[1], words[2]) : new FaultPoint("", "", "");
-    }
-
-    /** Whether a point names a kind of file, a step of a copy, or a method. */
-    static boolean exists(String point) {
-        var methods = Stream.of(ReplicaStore.class, ReplicaLog.class)
-                .flatMap(type -> Stream.of(type.getMethods()))
-                .map(Method::getName);
-        return Stream.concat(Stream.of("snapshot", "raft", "copy", "installed", "release"), methods)
-                .anyMatch(name -> point.startsWith(name + " "));
+        return new FaultPoint(
+                System.getProperty(PROPERTY, ""), () -> Runtime.getRuntime().halt(EXIT));
     }
 
     /** Whether the point is within the copy of a leader's snapshot. */
@@ -89,23 +122,26 @@ final class FaultPoint {
 
     private void watch(Path directory) throws IOException {
         Files.createDirectories(directory);
-        var watcher = directory.getFileSystem().newWatchService();
+        var events = directory.getFileSystem().newWatchService();
+        watcher = events;
         WatchEvent.Kind<Path> kind =
                 when.equals("deleted") ? StandardWatchEventKinds.ENTRY_DELETE : StandardWatchEventKinds.ENTRY_CREATE;
-        directory.register(watcher, kind);
+        directory.register(events, kind);
         Thread.ofPlatform().daemon().name("takhin-test-watch").start(() -> {
             try {
                 while (true) {
-                    var key = watcher.take();
+                    var key = events.take();
                     key.pollEvents().stream()
                             .map(event -> String.valueOf(event.context()))
                             .filter(name -> name.startsWith(which) || name.endsWith(which))
                             .findFirst()
-                            .ifPresent(_ -> end());
+                            .ifPresent(_ -> reached.run());
                     key.reset();
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
+            } catch (ClosedWatchServiceException closed) {
+                // The point is no longer needed.
             }
         });
     }
@@ -114,11 +150,11 @@ final class FaultPoint {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, args) -> {
             boolean here = armed && isMeant(method) && calls.incrementAndGet() == Integer.parseInt(which);
             if (here && when.equals("before")) {
-                end();
+                reached.run();
             }
             var result = invoke(method, target, args);
-            if (here) {
-                end();
+            if (here && when.equals("after")) {
+                reached.run();
             }
             return result;
         }));
@@ -150,7 +186,10 @@ final class FaultPoint {
                 .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals(method)));
     }
 
-    private static void end() {
-        Runtime.getRuntime().halt(EXIT);
+    @Override
+    public void close() throws IOException {
+        if (watcher != null) {
+            watcher.close();
+        }
     }
 }

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +32,21 @@ final class RaftLogFiles {
                     .anyMatch(name -> name.startsWith("log_0-") || name.equals("log_inprogress_0"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Waits until the data groups' logs on these nodes no longer have the files that are the newest now. */
+    static void awaitPurge(List<Path> nodes) {
+        for (int group = 0; group < NodeProcess.DATA_GROUPS; group++) {
+            int number = group;
+            long missed = nodes.stream()
+                    .mapToLong(node -> newestFileStart(node, number))
+                    .max()
+                    .orElseThrow();
+            RaftFixture.await(
+                    "the Raft logs of group " + group + " are purged after entry " + missed,
+                    Duration.ofMinutes(2),
+                    () -> nodes.stream().allMatch(node -> start(node, number) > missed));
         }
     }
 
