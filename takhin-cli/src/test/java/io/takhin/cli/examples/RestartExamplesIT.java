@@ -1,11 +1,13 @@
 package io.takhin.cli.examples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
 import io.takhin.daemon.harness.NodeSupervisor;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +38,9 @@ final class RestartExamplesIT extends ExampleShell {
             cluster.start(id);
             return 0;
         }));
+        var leadersWhenStopped = new ConcurrentHashMap<Integer, List<String>>();
+        supervisor.beforeStop(id -> leadersWhenStopped.putIfAbsent(
+                id, cluster.leaders(id).stream().map(group -> group.leader()).toList()));
         program("ssh", "id=${1#db}; for last; do :; done; exec " + supervisor.command("$id", "$last"));
         replace("{host}", "db{id}");
         replace("cluster restart", "cluster restart --settle 500ms");
@@ -57,6 +62,7 @@ final class RestartExamplesIT extends ExampleShell {
 
         // Then
         assertRows(continued, "1 127.0.0.1 restarted", "3 127.0.0.1 restarted", "2 127.0.0.1 restarted");
+        assertFalse(leadersWhenStopped.get(2).contains("2"), leadersWhenStopped::toString);
         var restarts = supervisor.requests();
         assertEquals(
                 List.of("1 takhin", "3 takhin", "2 takhin"),

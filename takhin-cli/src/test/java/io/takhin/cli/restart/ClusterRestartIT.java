@@ -12,6 +12,7 @@ import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.cli.fake.Tool;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.NodeList;
+import io.takhin.daemon.harness.NodeSetup;
 import io.takhin.daemon.harness.NodeSupervisor;
 import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.resilience.CheckedLoad;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -33,6 +33,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code cluster restart} with real nodes, through the UNIX socket of node 1. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ClusterRestartIT {
+
+    /** Making the start cache would take longer than a command may. */
+    private static final NodeSetup SETUP = new NodeSetup(
+            () -> ProgramCommand.withoutCache(List.of("serve")),
+            CliNodes.SERVE.defaults(),
+            CliNodes.SERVE.polling(),
+            CliNodes.SERVE.isReady());
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -53,8 +60,8 @@ class ClusterRestartIT {
     private void failsAndThenUpgrades(int count, int statusOfBrokenStart) throws Exception {
         // Given
         var previous = PreviousRelease.serve();
+        var current = SETUP.program().get();
         var starts = new AtomicInteger();
-        var leadsWhenStopped = new CopyOnWriteArrayList<Integer>();
         try (var cluster = new ProcessCluster(directory, count);
                 var supervisor = new NodeSupervisor(cluster, (id, program) -> {
                     if (program.equals("old")) {
@@ -63,11 +70,10 @@ class ClusterRestartIT {
                         cluster.start(id, List.of("false"));
                         return statusOfBrokenStart;
                     } else {
-                        cluster.start(id);
+                        cluster.start(id, current);
                     }
                     return 0;
                 })) {
-            supervisor.beforeStop(id -> leadsWhenStopped.add(node(cluster, id).leads()));
             var voters = cluster.ids().stream()
                     .map(id -> id + "@" + cluster.raft(id))
                     .collect(Collectors.joining(","));
@@ -80,9 +86,11 @@ class ClusterRestartIT {
                 "--undo",
                 supervisor.command("{id}", "old"),
                 "--timeout",
-                "90s"
+                statusOfBrokenStart == 0 ? "90s" : "4m"
             };
             try (var load = new CheckedLoad(cluster)) {
+                cluster.await("a healthy cluster", () -> cluster.health(1).healthy());
+
                 // When
                 var failed = restart(cluster, options);
 
@@ -110,9 +118,6 @@ class ClusterRestartIT {
                 assertEquals(column(upgraded, "version").stream().distinct().toList(), versions(cluster));
                 assertNotEquals(List.of(old), versions(cluster));
                 assertTrue(nodes(cluster).stream().noneMatch(NodeList.Node::drained));
-                // An election on a busy machine may give a node leadership at any time.
-                assertTrue(
-                        leadsWhenStopped.stream().filter(leads -> leads > 0).count() <= 2, leadsWhenStopped::toString);
                 load.awaitProgress();
                 load.assertNothingLost();
             }
@@ -123,7 +128,7 @@ class ClusterRestartIT {
     @Tag("soak")
     void takesBackTheOnlyNodeThatItCanReachInASecuredCluster() throws Exception {
         // Given
-        try (var cluster = new ProcessCluster(CliNodes.SERVE);
+        try (var cluster = new ProcessCluster(SETUP);
                 var supervisor = new NodeSupervisor(cluster, (id, program) -> {
                     if (id == 1 && program.equals("new")) {
                         return 1;
@@ -152,7 +157,7 @@ class ClusterRestartIT {
     @Tag("long")
     void restartsAStandaloneNodeOnlyIfConfirmedAndNoticesACommandWithoutEffect() throws Exception {
         // Given
-        try (var cluster = new ProcessCluster(CliNodes.SERVE);
+        try (var cluster = new ProcessCluster(SETUP);
                 var supervisor = new NodeSupervisor(cluster, (id, _) -> {
                     CliNodes.startStandalone(cluster, id, cluster.data(id));
                     return 0;
@@ -185,7 +190,7 @@ class ClusterRestartIT {
     private Tool.Result restart(ProcessCluster cluster, String... options) throws IOException, InterruptedException {
         var words = new ArrayList<>(List.of("cluster", "restart", "--settle", "500ms", "-o", "json"));
         words.addAll(List.of(options));
-        return new Tool(ProgramCommand.of(words).toArray(String[]::new))
+        return new Tool(ProgramCommand.withoutCache(words).toArray(String[]::new))
                 .home(directory)
                 .env("TAKHIN_BOOTSTRAP", "unix:" + cluster.data(1).resolve("admin.sock"))
                 .deadline(8, TimeUnit.MINUTES)

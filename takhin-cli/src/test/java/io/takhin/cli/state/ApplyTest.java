@@ -194,6 +194,23 @@ class ApplyTest {
                         .toList());
     }
 
+    @Test
+    void neitherExportsNorPrunesTheLeaseOfARollingRestart() {
+        // Given
+        var lease = new Quota(null, "takhin-cluster-restart-1", null, Map.of("consumer_byte_rate", 1.8e9));
+        var client = cluster().answer(SecurityMethods.QUOTA_LIST, new QuotaList.Reply(List.of(lease)));
+        var export = new CliRun(client);
+        var apply = new CliRun(client).in("quotas: []");
+
+        // When
+        var codes = List.of(export.run("export", "--only", "quotas"), apply.run("apply", "-f", "-", "--prune"));
+
+        // Then
+        assertEquals(List.of(ExitCode.OK, ExitCode.OK), codes, export.err() + apply.err());
+        assertEquals(-1, export.out().indexOf("restart"), export.out());
+        assertEquals("unchanged: the cluster already has this state\n", apply.out());
+    }
+
     @ParameterizedTest
     @CsvSource({"1, false", "3, false", "2, true", "5, true"})
     void changesTheReplicationFactorUnlessATopicHasItOrWasCreatedWithIt(int inFile, boolean changes) {

@@ -96,6 +96,21 @@ class ClientQuotasTest {
     }
 
     @Test
+    void throttlesAgainAfterATimeWithoutQuotas() {
+        // Given
+        set(quota("shop", null, "producer_byte_rate", 1000));
+        set();
+        int without = produce("shop", "app");
+
+        // When
+        set(quota("shop", null, "producer_byte_rate", 1000));
+
+        // Then
+        assertEquals(0, without);
+        assertTrue(produce("shop", "app") > 0);
+    }
+
+    @Test
     void countsBothPortsTogether() {
         // Given: ten seconds allow 1,000,000 bytes
         set(
