@@ -89,18 +89,17 @@ record ParseErrors(Catalogue catalogue) {
                 "takhin " + prefix + "--help",
                 ForeignCommands.meant(
                                 Stream.concat(path.stream(), words.stream()).toList())
-                        .or(() -> outputSchema(path, words))
+                        .or(() -> outputSchema(path, word))
                         .or(() -> synonym(prefix, word))
                         .or(() -> Suggestion.of(word, commands))
                         .or(() -> elsewhere(word)));
     }
 
     /** The command that is meant by "schema topic list". */
-    private Optional<String> outputSchema(List<String> path, List<String> words) {
-        return catalogue
-                .find(String.join(" ", words))
-                .filter(_ -> path.equals(List.of("schema")))
-                .map(entry -> "takhin output-schema " + entry.name());
+    private Optional<String> outputSchema(List<String> path, String word) {
+        boolean beginsCommand =
+                catalogue.find(word).isPresent() || catalogue.group(word).isPresent();
+        return Optional.of("takhin output-schema COMMAND").filter(_ -> beginsCommand && path.equals(List.of("schema")));
     }
 
     /** The command for a verb of other tools, such as "topic list" for "topic ls". */

@@ -35,7 +35,9 @@ class ForeignOptionsTest {
                 "topic alter orders --set retention.ms=1d | use --config NAME=VALUE",
                 "health --accept-defaults | takhin topic set-defaults",
                 "init --cluster-id abc | a random id",
-                "schema topic describe | did you mean takhin output-schema topic describe?",
+                "schema topic describe | did you mean takhin output-schema COMMAND?",
+                "schema topic list | did you mean takhin output-schema COMMAND?",
+                "schema health | did you mean takhin output-schema COMMAND?",
                 "topic list --bootstrap-server db1:9092 | admin address"
             })
     void aGuessedOptionGetsAdvice(String line, String advice) {
