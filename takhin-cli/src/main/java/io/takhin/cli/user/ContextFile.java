@@ -134,7 +134,9 @@ public record ContextFile(Path path) {
         }
         mapping.entries().forEach((key, value) -> {
             if (keys.length > 0 && !List.of(keys).contains(key)) {
-                throw invalid(value, "unknown key \"" + key + "\": expected " + String.join(" or ", keys));
+                throw invalid(value, "unknown key \"" + key + "\": expected " + String.join(" or ", keys))
+                        .withHint("correct the file, or name the cluster with --bootstrap. If a newer release of takhin"
+                                + " has written the key, use that release");
             }
         });
         return mapping.entries();

@@ -3,6 +3,7 @@ package io.takhin.cli.user;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.FormatRange;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
 import java.io.IOException;
@@ -15,8 +16,10 @@ import java.util.List;
 /** The stored logins of a user: one JSON file for each cluster in {@code ~/.config/takhin/logins}, mode 0600. */
 public record LoginFiles(UserDirectories directories) {
 
-    /** The version of the files' format. */
+    /** The version of the files' format that this build writes. */
     public static final int VERSION = 1;
+
+    private static final FormatRange READABLE = new FormatRange(1, VERSION);
 
     private static final String SUFFIX = ".json";
 
@@ -39,7 +42,7 @@ public record LoginFiles(UserDirectories directories) {
     /**
      * All logins.
      *
-     * @throws TakhinException with USAGE if a file can't be read
+     * @throws TakhinException with USAGE if a file can't be read, or is of a newer release
      */
     public List<Entry> read() {
         var directory = directories.config().map(config -> config.resolve("logins"));
@@ -58,9 +61,18 @@ public record LoginFiles(UserDirectories directories) {
 
     private static Entry read(Path file) {
         try {
-            var entry = RecordJson.read(Files.readAllBytes(file), Entry.class, RecordJson.Unknown.IGNORE);
-            if (entry.version != VERSION) {
-                throw new IOException("unsupported version " + entry.version);
+            var json = Files.readAllBytes(file);
+            var header = RecordJson.read(json, FormatRange.Header.class, RecordJson.Unknown.IGNORE);
+            if (header.version() > VERSION) {
+                throw newer(file, READABLE.needs(header));
+            }
+            if (!READABLE.contains(header.version())) {
+                throw new IOException("unsupported version " + header.version());
+            }
+            var entry = RecordJson.read(json, Entry.class, RecordJson.Unknown.IGNORE);
+            if (hasUnknownMembers(header.withoutRelease(json))) {
+                // Commands rewrite the file when they learn an address, which would drop those members.
+                throw newer(file, "has members that only a newer release of takhin knows");
             }
             return entry;
         } catch (IOException | JsonFormatException e) {
@@ -69,6 +81,20 @@ public record LoginFiles(UserDirectories directories) {
             throw TakhinException.of(ErrorCode.USAGE, "can't read the login in " + file + ": " + reason)
                     .withHint("delete the file, and log in again");
         }
+    }
+
+    private static boolean hasUnknownMembers(byte[] validJson) {
+        try {
+            var _ = RecordJson.read(validJson, Entry.class, RecordJson.Unknown.REFUSE);
+            return false;
+        } catch (JsonFormatException e) {
+            return true;
+        }
+    }
+
+    private static TakhinException newer(Path file, String reason) {
+        return TakhinException.of(ErrorCode.USAGE, "the login in " + file + " " + reason)
+                .withHint("use that release, or give this one its own logins with XDG_CONFIG_HOME");
     }
 
     /**

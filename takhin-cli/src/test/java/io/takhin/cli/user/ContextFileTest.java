@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContextFileTest {
 
@@ -171,6 +172,25 @@ class ContextFileTest {
         // Then
         assertEquals(file.path() + ":" + problem, failure.error().message());
         assertEquals(ErrorCode.USAGE, failure.error().code());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "version: 2",
+                "contexts:\n  a:\n    bootstrap: x:1\n    proxy: y",
+                "contexts:\n  a:\n    bootstrap: x:1\n    login:\n      certificate: y"
+            })
+    void doesNotChangeAFileWithTheKeysOfALaterRelease(String text) throws IOException {
+        // Given
+        write(text);
+
+        // When
+        var failure = assertThrows(TakhinException.class, () -> file.update(contexts -> contexts.with(DEV)));
+
+        // Then
+        assertTrue(String.valueOf(failure.error().hint()).contains("newer release"), failure::toString);
+        assertEquals(text, Files.readString(file.path()));
     }
 
     private void write(String text) throws IOException {
