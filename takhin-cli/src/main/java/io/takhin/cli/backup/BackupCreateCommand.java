@@ -100,7 +100,7 @@ public record BackupCreateCommand(Clients clients) implements Command {
                         + " request has a timeout, of 30 s; --timeout sets one for the whole command.")
                 .arguments(DESTINATION)
                 .options(KEY_FILE, RESUME)
-                .exits(ExitCode.CONFLICT, ExitCode.NO_LEADER)
+                .exits(ExitCode.CONFLICT, ExitCode.REFUSED, ExitCode.NO_LEADER)
                 .example("takhin backup create before-upgrade.zip", "restore it with: takhin backup restore")
                 .example("takhin backup create - | ssh vault 'cat > backup.zip'", "through a pipe")
                 .output(Result.class)

@@ -144,7 +144,7 @@ public final class BackupListCommand implements Command {
                         BackupSource.CLUSTER,
                         BackupSource.TIMELINE,
                         BackupSource.KEY_FILE)
-                .exits(ExitCode.NOT_FOUND, ExitCode.BAD_DATA)
+                .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.BAD_DATA)
                 .example("takhin backup list s3://backups/takhin", "list the clusters")
                 .example(
                         "takhin backup list s3://backups/takhin --points",

@@ -97,6 +97,7 @@ final class OneOffBackup {
         this.settings = settings;
         this.mode = mode;
         this.before = Catalog.read(store, settings.clusterId);
+        BackupFormat.requireWritable(before);
         refuseContinuous(before);
         if (!before.manifests().isEmpty() && mode != Mode.RESUME) {
             throw TakhinException.of(ErrorCode.CONFLICT, "a backup of this cluster is stored there already")

@@ -91,7 +91,7 @@ public final class BackupVerifyCommand implements Command {
                         + " metric show its time.")
                 .arguments(BackupSource.URL)
                 .options(RESTORE, BackupSource.TO, BackupSource.CLUSTER, BackupSource.TIMELINE, BackupSource.KEY_FILE)
-                .exits(ExitCode.NOT_FOUND, ExitCode.BAD_DATA)
+                .exits(ExitCode.NOT_FOUND, ExitCode.REFUSED, ExitCode.BAD_DATA)
                 .example("takhin backup verify s3://backups/takhin", "verify all restore points")
                 .example("takhin backup verify s3://backups/takhin --restore", "rehearse a restore, e.g. once a week")
                 .output(Result.class)

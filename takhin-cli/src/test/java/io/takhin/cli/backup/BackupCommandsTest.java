@@ -15,19 +15,16 @@ import io.takhin.common.admin.topic.Change;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicRestore;
 import io.takhin.common.admin.topic.TopicSummary;
-import io.takhin.common.backup.BackupFormat;
 import io.takhin.common.backup.BackupSecret;
-import io.takhin.common.backup.BackupStore;
-import io.takhin.common.backup.FullCopy;
-import io.takhin.common.backup.WriterMarker;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.Checksums;
 import io.takhin.common.model.TopicNames;
 import io.takhin.common.store.ArchiveOutput;
-import io.takhin.common.store.ObjectStores;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -35,11 +32,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the commands say about a backup, intact and damaged. It has restore points at 11:00, 11:01 and 11:02. */
@@ -83,22 +83,68 @@ class BackupCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {BackupFormat.VERSION - 1, BackupFormat.VERSION + 1})
-    void refusesAnotherFormatWithOneLine(int version) throws IOException {
+    @CsvSource(delimiter = '|', textBlock = """
+        control/|{"version":2,"id":"x"}|was written by an earlier build of takhin (format 2;
+        control/|{"version":5,"earlier":7}|needs a newer release of takhin than this one (it has format 5,
+        control/|{"version":5,"release":"0.9.0","id":{}}|needs takhin 0.9.0 or later (it has format 5,
+        manifests/|{"facts":[],"release":"0.9.0","version":5}|needs takhin 0.9.0 or later (it has format 5,
+        control/|{"version":4,"id":"x","origin":"","zone":1}|needs a newer release of takhin than this one: a part
+        manifests/|{"version":4,"release":"0.9.0","facts":{"reason":""},"tiers":[]}|needs takhin 0.9.0 or later: a
+        manifests/|{"version":4,"gaps":[{"topic":"","cause":"tiered"}]}|needs a newer release of takhin than this
+        """)
+    void refusesAnUnreadableFormatAndCallsNothingDamaged(String kind, String json, String reason) throws IOException {
         // Given
-        var copy = new FullCopy(WrittenBackup.CLUSTER, "00000001-0000000a", FullCopy.PLAIN);
-        new BackupStore(ObjectStores.open(directory.resolve("store")), copy, Optional.empty())
-                .putMarker(new WriterMarker(version, copy.id(), List.of(), "", true));
+        replaceFirst(kind, json);
         var before = backup.files("");
 
-        // Then
-        assertEquals(ExitCode.BAD_DATA, run("list"));
-        assertEquals(ExitCode.BAD_DATA, run("verify", "--restore"));
-        assertEquals(ExitCode.BAD_DATA, restore("--allow-incomplete"));
-        assertEquals(1, cli.err().lines().count(), cli.err());
-        assertTrue(cli.err().contains("build of takhin (format " + version + ", expected"), cli.err());
+        for (Supplier<ExitCode> command : List.<Supplier<ExitCode>>of(
+                () -> run("list"),
+                () -> run("list", "--points"),
+                () -> run("verify"),
+                () -> run("verify", "--restore"),
+                () -> run("restore-topic", "orders"),
+                () -> restore("--allow-incomplete"))) {
+            // When
+            var exit = command.get();
+
+            // Then
+            assertEquals(ExitCode.REFUSED, exit, cli::err);
+            assertTrue(cli.err().contains(reason) && !cli.err().contains("damage"), cli.err());
+            assertEquals("", cli.out());
+        }
         assertEquals(before, backup.files(""));
         assertFalse(Files.exists(directory.resolve("data")));
+    }
+
+    @Test
+    void readsAKnownVersionThatNamesItsRelease() throws IOException {
+        // Given
+        var id = backup.files("control/").getFirst().getFileName();
+        replaceFirst(
+                "control/",
+                "{\"version\":4,\"release\":\"0.2.0\",\"id\":\"" + id + "\",\"earlier\":[],\"origin\":\"db9\"}");
+
+        // When
+        var exit = run("list", "-o", "wide");
+
+        // Then
+        assertEquals(ExitCode.OK, exit, cli::err);
+        assertTrue(cli.out().contains("db9"), cli.out());
+    }
+
+    /** Gives the first marker or manifest another content, with a valid checksum. */
+    private void replaceFirst(String kind, String json) throws IOException {
+        var store = directory.resolve("store");
+        var file = backup.files(kind).getFirst();
+        var content = new ByteArrayOutputStream();
+        try (var out = kind.equals("manifests/") ? new GZIPOutputStream(content) : content) {
+            out.write(json.getBytes(StandardCharsets.UTF_8));
+        }
+        var key = StandardCharsets.US_ASCII.encode(store.relativize(file).toString());
+        var envelope = ByteBuffer.allocate(5 + content.size())
+                .put((byte) 0)
+                .putInt(Checksums.crc32c(key, ByteBuffer.wrap(content.toByteArray())));
+        Files.write(file, envelope.put(content.toByteArray()).array());
     }
 
     @Test

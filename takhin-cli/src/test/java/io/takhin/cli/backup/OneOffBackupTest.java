@@ -9,8 +9,10 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.WriterMarker;
 import io.takhin.common.backup.write.Cut;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
@@ -25,6 +27,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs of {@code backup create} that follow or overlap each other. Each record becomes an object. */
@@ -303,6 +307,28 @@ class OneOffBackupTest {
                 throw TakhinException.of(ErrorCode.NO_LEADER, "orders-0 is moving");
             }
         };
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,CONFLICT,can be restored but not continued", "5,REFUSED,needs a newer release"})
+    void addsNothingToABackupOfAnotherFormat(int version, ErrorCode code, String reason) throws IOException {
+        // Given
+        var first = create().key();
+        new BackupStore(store, first.copy(), Optional.empty())
+                .putMarker(new WriterMarker(version, first.writer(), List.of(), "takhin backup create", false));
+        var before = new HashSet<String>();
+        store.list("", object -> before.add(object.key()));
+        cluster.write("orders", "d");
+
+        // When
+        var refusal = assertThrows(TakhinException.class, this::create).error();
+
+        // Then
+        assertEquals(code, refusal.code());
+        assertTrue(refusal.message().contains(reason), refusal::message);
+        var after = new HashSet<String>();
+        store.list("", object -> after.add(object.key()));
+        assertEquals(before, after);
     }
 
     private RestorePoint create() throws IOException {

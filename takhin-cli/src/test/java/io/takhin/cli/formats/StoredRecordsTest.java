@@ -29,7 +29,10 @@ class StoredRecordsTest {
                     // Parts of a format, for readers that need no more.
                     "LevelMark",
                     "NodeFiles$Peers",
-                    "BackupStore$Versioned",
+                    "FormatRange$Header",
+                    // Parts of a format before the first release, which is only read.
+                    "Format3$Removed",
+                    "Format3$Requester",
                     // Only used to filter and cast.
                     "Outcome$Done",
                     "Application$Outside",

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -32,9 +33,6 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
 
     /** The content of an index. */
     private record Index(List<ObjectRef> objects) {}
-
-    /** What all versions of markers and manifests have. */
-    private record Versioned(int version) {}
 
     /**
      * The objects of a partition with those that its indexes list.
@@ -92,7 +90,8 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
     /** Reads the objects that an index lists. */
     List<ObjectRef> index(PartitionId partition, ObjectRef index) throws IOException {
         var key = key(partition, index);
-        return parse(key, inflated(key, read(partition, index)), Index.class).objects;
+        var json = inflated(key, read(partition, index));
+        return parse(key, () -> BackupFormat.unversioned(copy, json, Index.class)).objects;
     }
 
     /** Reads the indexes of a partition and lists their objects, skipping those before the partition's first offset. */
@@ -154,7 +153,8 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
     }
 
     Manifest manifest(ManifestKey key) throws IOException {
-        return versioned(key.key(), inflated(key.key(), get(key.key(), secret)), Manifest.class);
+        var json = inflated(key.key(), get(key.key(), secret));
+        return parse(key.key(), () -> BackupFormat.manifest(copy, json));
     }
 
     /** Stores the marker of a writer. */
@@ -168,7 +168,7 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
         var content = get(key, Optional.empty());
         var json = new byte[content.remaining()];
         content.get(json);
-        return versioned(key, json, WriterMarker.class);
+        return parse(key, () -> BackupFormat.marker(copy, json));
     }
 
     void put(String key, ByteBuffer content, Optional<BackupSecret> encryption) throws IOException {
@@ -185,14 +185,9 @@ public record BackupStore(ObjectStore store, FullCopy copy, Optional<BackupSecre
         }
     }
 
-    private static <R extends Record> R versioned(String key, byte[] json, Class<R> type) throws IOException {
-        BackupFormat.require(parse(key, json, Versioned.class).version, key.substring(0, key.indexOf('/')));
-        return parse(key, json, type);
-    }
-
-    private static <R extends Record> R parse(String key, byte[] json, Class<R> type) throws DamagedObjectException {
+    private static <R> R parse(String key, Supplier<R> parser) throws DamagedObjectException {
         try {
-            return RecordJson.read(json, type, RecordJson.Unknown.IGNORE);
+            return parser.get();
         } catch (JsonFormatException e) {
             throw new DamagedObjectException(key, "invalid JSON: " + e.getMessage());
         }

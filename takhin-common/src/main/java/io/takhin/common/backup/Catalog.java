@@ -51,7 +51,7 @@ public record Catalog(
     /**
      * Lists the backup of a cluster. It needs no key.
      *
-     * @throws TakhinException with BAD_DATA if a marker has another {@link BackupFormat#VERSION}
+     * @throws TakhinException with REFUSED if the version of a marker is not {@link BackupFormat#READABLE}
      */
     public static Catalog read(ObjectStore store, String clusterId) throws IOException {
         var copies = new LinkedHashMap<FullCopy, Set<String>>();

@@ -2,6 +2,7 @@ package io.takhin.common.admin.client;
 
 import io.takhin.common.admin.AdminMethod;
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.StoredReply;
 import io.takhin.common.admin.stream.ConsumeRequest;
 import io.takhin.common.admin.stream.ProduceOpen;
 import io.takhin.common.admin.stream.WatchRequest;
@@ -9,6 +10,7 @@ import io.takhin.common.error.AdminError;
 import io.takhin.common.error.Applied;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
 import io.takhin.common.json.RecordShape;
 import java.io.IOException;
@@ -89,7 +91,7 @@ public final class HttpAdminClient implements AdminClient {
                 var error = response.ok() ? null : response.error();
                 done = response.keepAlive() && !response.noLeader(); // so that a retry looks for a ready node
                 if (reply != null) {
-                    return RecordJson.read(reply, method.reply(), RecordJson.Unknown.IGNORE);
+                    return parse(method, reply);
                 }
                 throw new TakhinException(Objects.requireNonNull(error));
             } catch (IOException e) {
@@ -108,6 +110,22 @@ public final class HttpAdminClient implements AdminClient {
                 }
             }
             connection = null;
+        }
+    }
+
+    private static <R extends Record> R parse(AdminMethod<?, R> method, byte[] reply) {
+        if (!StoredReply.class.isAssignableFrom(method.reply())) {
+            return RecordJson.read(reply, method.reply(), RecordJson.Unknown.IGNORE);
+        }
+        try {
+            return RecordJson.read(reply, method.reply(), RecordJson.Unknown.REFUSE);
+        } catch (JsonFormatException e) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            "the node runs another build of takhin, and this one can't store all of its reply to "
+                                    + method.name() + " (" + e.getMessage() + ")",
+                            e)
+                    .withHint("run the command with the same build as the node");
         }
     }
 

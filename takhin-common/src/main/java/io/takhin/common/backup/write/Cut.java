@@ -1,5 +1,6 @@
 package io.takhin.common.backup.write;
 
+import io.takhin.common.admin.StoredReply;
 import io.takhin.common.backup.BackupMetadata;
 import io.takhin.common.json.Doc;
 import io.takhin.common.model.PartitionId;
@@ -17,7 +18,8 @@ public record Cut(
         @Doc("The partitions whose leaders answered.") List<Extent> extents,
 
         @Doc("Why this is not a consistent cut of all partitions; empty if it is.")
-        List<String> problems) {
+        List<String> problems)
+        implements StoredReply {
 
     /** Copies the lists. */
     public Cut {

@@ -114,6 +114,7 @@ final class BackupSession {
         this.cluster = cluster;
         this.settings = settings;
         var catalog = Catalog.read(settings.store, cluster.clusterId());
+        BackupFormat.requireWritable(catalog);
         var known = new TreeSet<>(cluster.writers());
         this.id = WriterMarker.idAfter(
                 Stream.concat(known.stream(), catalog.writers().stream()).toList(), settings.random);

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.backup.BackupCheck;
+import io.takhin.common.backup.BackupFormat;
 import io.takhin.common.backup.BackupReader;
+import io.takhin.common.backup.BackupStore;
 import io.takhin.common.backup.Catalog;
+import io.takhin.common.backup.FullCopy;
 import io.takhin.common.backup.RestorePoint;
+import io.takhin.common.backup.WriterMarker;
 import io.takhin.common.model.PartitionId;
 import io.takhin.common.record.Expirations;
 import io.takhin.daemon.admin.FakeBackend;
@@ -25,8 +29,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -35,6 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The continuous backup of one node, one iteration of its thread at a time, on virtual time. */
@@ -144,6 +151,71 @@ class ContinuousBackupTest {
                 List.of(newest),
                 BackupCheck.run(reader, List.of(newest), _ -> {}).intact());
         assertEquals(3, backup.storedEnd(orders));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,was written by an earlier build", "3,can be restored but not continued", "5,needs a newer release"})
+    void neitherStoresNorExpiresAnythingOnceItsBackupHasAnotherFormat(int version, String reason) throws IOException {
+        // Given: restore points that the next start would let expire
+        close();
+        open(LONGER);
+        minutes(20, () -> {});
+        close();
+        putMarker(backend.metadata().clusterId(), version);
+        var before = Set.copyOf(keys());
+
+        // When
+        open(RETENTION);
+        minutes(10, () -> {});
+
+        // Then
+        assertEquals(before, Set.copyOf(keys()));
+        var problem = backup.problem().orElseThrow();
+        assertTrue(problem.contains(reason) && !problem.contains("damage"), problem);
+    }
+
+    @Test
+    void expiresNothingAfterALaterReleaseHasBegunToWrite() throws IOException {
+        // Given
+        minutes(3, () -> {});
+        putMarker(backend.metadata().clusterId(), BackupFormat.VERSION + 1);
+        var before = keys();
+
+        // When
+        minutes(30, () -> {});
+
+        // Then
+        assertTrue(keys().containsAll(before));
+        var problem = backup.problem().orElseThrow();
+        assertTrue(problem.contains("needs a newer release") && !problem.contains("damage"), problem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, BackupFormat.VERSION + 1})
+    void expiresOnlyItsOwnBackupInAStoreThatItSharesWithAnotherFormat(int version) throws IOException {
+        // Given
+        var other = putMarker("other", version);
+        var manifest = other.manifests() + other.id() + "-0000000001-0000000001-1700000000000";
+        store.put(manifest, List.of(ByteBuffer.allocate(1)));
+        var before = keys();
+
+        // When
+        minutes(30, () -> {});
+
+        // Then
+        assertTrue(verified().size() < 15, "restore points have expired");
+        assertEquals(
+                Set.copyOf(before),
+                keys().stream().filter(key -> key.startsWith(other.prefix())).collect(Collectors.toSet()));
+        assertNull(backup.metrics().problem());
+    }
+
+    /** Begins a full copy in a format. */
+    private FullCopy putMarker(String clusterId, int version) throws IOException {
+        var copy = new FullCopy(clusterId, "00000099-0000000a", FullCopy.PLAIN);
+        new BackupStore(store, copy, Optional.empty())
+                .putMarker(new WriterMarker(version, copy.id(), List.of(), "", true));
+        return copy;
     }
 
     private void open(Duration retention) {

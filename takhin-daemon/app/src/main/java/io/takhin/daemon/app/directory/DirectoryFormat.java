@@ -3,6 +3,8 @@ package io.takhin.daemon.app.directory;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DamagedFileException;
+import io.takhin.common.file.FormatRange;
+import io.takhin.common.file.FormatRange.Header;
 import io.takhin.common.file.StateFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,8 +20,20 @@ import java.util.regex.Pattern;
  */
 public final class DirectoryFormat {
 
-    /** The only format that this build reads. Raise it with every change that has no migration and no feature level. */
+    /** The version that this build gives a new directory. */
     static final int VERSION = 13;
+
+    /** The versions that this build reads, beginning with that of the first release. */
+    private static final FormatRange READABLE = new FormatRange(13, VERSION);
+
+    private static final String GUIDE = "docs/migrating.md#data-of-a-build-before-the-first-release";
+
+    private static final String BY_MIRROR =
+            "start a new cluster with this release and run \"takhin mirror create old --from HOST:PORT\"";
+
+    /** Every build whose directories have a version writes backups that this build reads. */
+    private static final String BY_BACKUP = "start the old build again and run its \"takhin backup create old.zip\","
+            + " then this release's \"takhin backup restore old.zip --data-dir DIRECTORY --id 1 --raft HOST:PORT\"";
 
     static final String FILE = "format.json";
 
@@ -30,77 +44,104 @@ public final class DirectoryFormat {
     /** The file as formats 1 and 2 had it, and as an operator writes it after both copies were lost. */
     private static final Pattern PLAIN = Pattern.compile("\\{\"version\":(\\d{1,9})}\\s*");
 
+    private static final Header NONE = new Header(0, null);
+
+    /** What this build writes. Of the file of another release, only the {@link Header} counts. */
     private record Content(int version) {}
 
     private DirectoryFormat() {}
 
     /**
-     * Checks that a directory has no data in another format, and no logs of another directory. Writes nothing, and
-     * needs no lock.
+     * Checks that a directory has no data in a format that this build can't read, and no logs of another directory.
+     * Writes nothing, and needs no lock.
      *
      * @throws TakhinException with REFUSED if the directory has such data or such logs
      */
     static void require(Path directory) throws IOException {
-        new LogsStamp(directory).requireOwner();
+        require(directory, READABLE);
+    }
+
+    /** The same for a build that reads these versions. */
+    static void require(Path directory, FormatRange readable) throws IOException {
         // Looks for data before reading the version, because another process may be writing the version and then the
         // first data.
         var data = data(directory);
-        boolean used = !data.isEmpty();
-        int found = version(directory);
-        if (found == 0 && data.equals(List.of("logs"))) {
+        var found = header(directory);
+        var subject = "data directory " + directory;
+        if (found.version() > readable.newest()) {
+            throw TakhinException.of(ErrorCode.REFUSED, subject + " " + readable.needs(found));
+        }
+        // Only now, because a later format may have other stamps.
+        new LogsStamp(directory).requireOwner();
+        if (data.isEmpty() || readable.contains(found.version())) {
+            return;
+        }
+        if (found.version() > 0) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            subject + " was written by an earlier build of takhin (format " + found.version()
+                                    + "; this release reads formats from " + readable.oldest() + " on)")
+                    .withHint("move its data to a new directory: " + BY_BACKUP + ". Or, while the old build keeps"
+                            + " serving, " + BY_MIRROR + ". See " + GUIDE);
+        }
+        if (data.equals(List.of("logs"))) {
             throw TakhinException.of(
                     ErrorCode.REFUSED,
-                    "data directory " + directory
+                    subject
                             + " has only partition logs, which a node can't use alone: put its other files back. If"
                             + " they are lost, move everything in logs, including hidden files, to another directory,"
                             + " and read the records from there with takhin node restore-topic");
         }
-        if (found == 0 && used) {
-            throw TakhinException.of(
-                    ErrorCode.REFUSED,
-                    "data directory " + directory + " has data but no version in " + FILE
-                            + ": if an earlier build of takhin wrote it, use that build or another directory;"
-                            + " only if this build did, write {\"version\":" + VERSION + "} to that file");
-        }
-        if (found > VERSION || (found < VERSION && used)) {
-            throw TakhinException.of(
-                    ErrorCode.REFUSED,
-                    "data directory " + directory + " was written by " + (found > VERSION ? "a newer" : "an earlier")
-                            + " build of takhin (format " + found + ", expected " + VERSION
-                            + "): use that build, or another directory");
-        }
+        throw TakhinException.of(
+                        ErrorCode.REFUSED,
+                        subject + " has data but no version in " + FILE + ": only if this release wrote it, write"
+                                + " {\"version\":" + readable.newest() + "} to that file")
+                .withHint("the earliest builds of takhin wrote no version, and their backups can't be restored. While"
+                        + " such a build serves this directory, " + BY_MIRROR + ". See " + GUIDE);
     }
 
     /** Like {@link #require}, but accepts a directory without a version, such as a part of a data directory. */
     public static void refuseOther(Path directory) throws IOException {
-        if (version(directory) != 0) {
+        if (header(directory).version() != 0) {
             require(directory);
         }
     }
 
-    /** Stores this build's version in a directory that has passed {@link #require}. Durable on return. */
+    /**
+     * Stores a version in a directory that has passed {@link #require}. A version that this build reads is kept, so
+     * that the node can go back to the release that wrote it. Durable on return.
+     */
     public static void mark(Path directory) throws IOException {
-        if (verified(directory) != VERSION) {
-            file(directory).write(new Content(VERSION));
+        mark(directory, READABLE);
+    }
+
+    /** The same for a build that reads these versions. */
+    static void mark(Path directory, FormatRange readable) throws IOException {
+        if (!readable.contains(verified(directory).version())) {
+            int plain = header(directory).version();
+            new StateFile<>(directory.resolve(FILE), Content.class)
+                    .write(new Content(readable.contains(plain) ? plain : readable.newest()));
         }
     }
 
-    private static int version(Path directory) throws IOException {
-        int version = verified(directory);
+    private static Header header(Path directory) throws IOException {
+        var header = verified(directory);
         var file = directory.resolve(FILE);
-        if (version != 0 || !Files.isRegularFile(file)) {
-            return version;
+        if (header.version() != 0 || !Files.isRegularFile(file)) {
+            return header;
         }
         var plain = PLAIN.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-        return plain.matches() ? Integer.parseInt(plain.group(1)) : 0;
+        return plain.matches() ? new Header(Integer.parseInt(plain.group(1)), null) : NONE;
     }
 
-    /** The version in an intact copy, 0 without one. */
-    private static int verified(Path directory) throws IOException {
+    /** The content of an intact copy, {@link #NONE} without one. */
+    private static Header verified(Path directory) throws IOException {
         try {
-            return file(directory).read().map(Content::version).orElse(0);
+            return new StateFile<>(directory.resolve(FILE), Header.class)
+                    .readPart()
+                    .orElse(NONE);
         } catch (DamagedFileException e) {
-            return 0;
+            return NONE;
         }
     }
 
@@ -121,9 +162,5 @@ public final class DirectoryFormat {
         try (var entries = Files.list(directory)) {
             return entries.allMatch(DataDirectory::isPermanent);
         }
-    }
-
-    private static StateFile<Content> file(Path directory) {
-        return new StateFile<>(directory.resolve(FILE), Content.class);
     }
 }

@@ -89,6 +89,7 @@ public final class RestoreRehearsal {
         var restored = Backup.metadataOf(image);
         require(restored.topics().equals(wanted.topics()), "the topics differ");
         require(Set.copyOf(restored.configs()).equals(Set.copyOf(wanted.configs())), "the configs differ");
+        require(Set.copyOf(restored.requesters()).equals(Set.copyOf(wanted.requesters())), "the requesters differ");
         require(Set.copyOf(restored.users()).equals(Set.copyOf(wanted.users())), "the users differ");
         require(Set.copyOf(restored.superusers()).equals(Set.copyOf(wanted.superusers())), "the superusers differ");
         require(Set.copyOf(restored.acls()).equals(Set.copyOf(wanted.acls())), "the ACLs differ");

@@ -2,12 +2,16 @@ package io.takhin.daemon.app.directory;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.config.ConfigLoader;
 import io.takhin.common.config.ConfigSources;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.file.FormatRange;
+import io.takhin.common.file.StateFile;
 import io.takhin.daemon.app.DaemonStart;
 import io.takhin.daemon.app.recovery.DirectoryReset;
 import io.takhin.daemon.app.restore.DirectoryRestore;
@@ -18,18 +22,27 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectoryFormatTest {
 
     private static final FileTime LONG_AGO = FileTime.fromMillis(0);
-    private static final String NO_VERSION = "has data but no version in format.json: if an earlier build of takhin"
-            + " wrote it, use that build or another directory; only if this build did, write {\"version\":13} to that"
-            + " file";
+    private static final String NO_VERSION =
+            "has data but no version in format.json: only if this release wrote it, write {\"version\":13} to that"
+                    + " file";
+
+    /** The versions that a later release reads. */
+    private static final FormatRange LATER = new FormatRange(13, 15);
+
+    /** The file as a later release may write it. */
+    private record LaterContent(
+            List<String> features, int version, @Nullable String release) {}
 
     @TempDir
     private Path directory;
@@ -79,14 +92,89 @@ class DirectoryFormatTest {
     }
 
     @Test
-    void refusesANewerFormat() throws IOException {
+    void offersNoBackupForDataWithoutAVersion() throws IOException {
+        // Given
+        write("data/node.json", "old");
+
+        // When
+        var hint = String.valueOf(assertThrows(TakhinException.class, () -> DirectoryFormat.require(data()))
+                .error()
+                .hint());
+
+        // Then
+        assertTrue(hint.contains("their backups can't be restored") && hint.contains("takhin mirror create"), hint);
+        assertFalse(hint.contains("takhin backup"), hint);
+    }
+
+    @Test
+    void refusesANewerFormatAlsoWithoutData() throws IOException {
         // Given
         write("data/format.json", "{\"version\":99}");
 
         // Then
         assertRefusedAndUntouched(
-                "was written by a newer build of takhin (format 99, expected 13): use that build, or another"
-                        + " directory");
+                "needs a newer release of takhin than this one (it has format 99, and this release reads up to 13)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.9.0,takhin 0.9.0 or later", ",a newer release of takhin than this one"})
+    void namesTheReleaseThatANewerFormatNeedsWhateverElseItsFilesHave(@Nullable String release, String needed)
+            throws IOException {
+        // Given
+        Files.createDirectory(data());
+        for (var name : List.of("format.json", "node.json", "logs-volume", "restore.json")) {
+            new StateFile<>(data().resolve(name), LaterContent.class)
+                    .write(new LaterContent(List.of("x"), 14, release));
+        }
+
+        // Then
+        assertRefusedAndUntouched("needs " + needed + " (it has format 14, and this release reads up to 13)");
+    }
+
+    @Test
+    void keepsWhatALaterReleaseHasAddedToAReadableVersion() throws IOException {
+        // Given
+        var file = Files.createDirectory(data()).resolve("format.json");
+        new StateFile<>(file, LaterContent.class).write(new LaterContent(List.of("x"), 13, "0.2.0"));
+        var before = Files.readString(file);
+
+        // When
+        DataDirectory.take(data()).close();
+
+        // Then
+        assertEquals(before, Files.readString(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLaterReleaseKeepsTheVersionSoThatTheNodeCanGoBack(boolean writtenByOperator) throws IOException {
+        // Given
+        write("data/node.json", "new");
+        if (writtenByOperator) {
+            write("data/format.json", "{\"version\":13}");
+        } else {
+            DirectoryFormat.mark(data());
+        }
+
+        // When
+        DirectoryFormat.require(data(), LATER);
+        DirectoryFormat.mark(data(), LATER);
+
+        // Then
+        assertTrue(Files.readString(data().resolve("format.json")).contains("\"content\":{\"version\":13}"));
+        assertDoesNotThrow(() -> DirectoryFormat.require(data()));
+    }
+
+    @Test
+    void givesADirectoryOfAnEarlierFormatWithoutDataItsOwnVersion() throws IOException {
+        // Given
+        write("data/format.json", "{\"version\":2}");
+
+        // When
+        DataDirectory.take(data()).close();
+
+        // Then
+        assertTrue(Files.readString(data().resolve("format.json")).contains("\"content\":{\"version\":13}"));
     }
 
     @Test
@@ -111,8 +199,7 @@ class DirectoryFormatTest {
 
         // Then
         assertRefusedAndUntouched(
-                "was written by an earlier build of takhin (format 2, expected 13): use that build, or another"
-                        + " directory");
+                "was written by an earlier build of takhin (format 2; this release reads formats from 13 on)");
     }
 
     private void assertRefusedAndUntouched(String reason) throws IOException {

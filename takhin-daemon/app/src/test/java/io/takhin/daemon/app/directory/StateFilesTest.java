@@ -147,6 +147,6 @@ class StateFilesTest {
         DataDirectory.take(data).close();
 
         // Then
-        assertTrue(Marker.at(data.resolve("format.json")).read().isPresent());
+        assertTrue(Marker.at(data.resolve("format.json")).readPart().isPresent());
     }
 }
