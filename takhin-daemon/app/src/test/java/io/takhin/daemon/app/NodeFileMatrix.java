@@ -168,10 +168,12 @@ final class NodeFileMatrix {
     private void check(List<Damage> damages) {
         var failures = new ArrayList<String>();
         int number = 0;
+        int selected = 0;
         for (var round : rounds(damages)) {
             var what = "seed " + SEED + (lagging ? ", lagging" : ", up to date") + ", round " + ++number + ": " + round;
             if (SELECTED.matcher(what).find()) {
                 System.err.println(what);
+                selected++;
                 try {
                     run(round, new Random(new SplittableRandom(SEED).nextLong() * number));
                 } catch (Exception | AssertionError e) {
@@ -182,6 +184,7 @@ final class NodeFileMatrix {
             }
         }
         assertEquals("", String.join("\n", failures));
+        assertTrue(selected > 0, () -> "no round matches " + SELECTED);
     }
 
     private void run(List<Damage> round, Random random) throws Exception {

@@ -1,6 +1,7 @@
 package io.takhin.daemon.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
@@ -49,9 +50,10 @@ class SuiteOverLeaderKillsIT {
 
             // When
             var suite = builder.start();
+            int kills = 0;
             try {
-                for (int kill = 0; !suite.waitFor(SECONDS_BETWEEN_KILLS, TimeUnit.SECONDS); kill++) {
-                    int leader = cluster.leader("data-" + kill % GROUPS);
+                for (; !suite.waitFor(SECONDS_BETWEEN_KILLS, TimeUnit.SECONDS); kills++) {
+                    int leader = cluster.leader("data-" + kills % GROUPS);
                     cluster.kill(leader);
                     System.out.println("killed node " + leader);
                     suite.waitFor(SECONDS_DOWN, TimeUnit.SECONDS);
@@ -64,6 +66,7 @@ class SuiteOverLeaderKillsIT {
 
             // Then
             assertEquals(0, suite.exitValue());
+            assertTrue(kills > 0, "the suite ended before the first kill: lower -Dtakhin.suite.seconds");
         }
     }
 }

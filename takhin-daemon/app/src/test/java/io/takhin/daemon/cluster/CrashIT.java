@@ -1,5 +1,6 @@
 package io.takhin.daemon.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.testing.Tally;
@@ -66,6 +67,7 @@ class CrashIT {
             assertTrue(nodes.cluster().signal(id, "CONT"));
         } else {
             nodes.cluster().kill(id);
+            assertEquals(137, nodes.cluster().exit(id), () -> nodes.cluster().tail(id));
             elapse(random.nextInt(3000));
             nodes.start(id, "");
             nodes.awaitLine(id, "ready");

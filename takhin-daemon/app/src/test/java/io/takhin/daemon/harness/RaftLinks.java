@@ -46,6 +46,7 @@ public final class RaftLinks implements AutoCloseable {
     private final ExecutorService lookups = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("takhin-link-lookup").factory());
 
+    private volatile boolean heldBack;
     private volatile boolean closed;
 
     /** A link in both directions, the smaller id first. */
@@ -108,7 +109,13 @@ public final class RaftLinks implements AutoCloseable {
 
     private void cut(List<Link> links) {
         sources.putAll(SocketOwner.of(List.copyOf(open), pids()));
+        heldBack = false;
         cut.addAll(links);
+    }
+
+    /** Whether a node has sent something over a link that is cut, since the last cut began. */
+    public boolean hasHeldBack() {
+        return heldBack;
     }
 
     /** Lets everything through again. */
@@ -174,6 +181,7 @@ public final class RaftLinks implements AutoCloseable {
         while (!closed
                 && cut.stream().anyMatch(link -> link.a == door || link.b == door)
                 && cut.contains(Link.of(source(accepted), door))) {
+            heldBack = true;
             LockSupport.parkNanos(POLL_NANOS);
         }
     }

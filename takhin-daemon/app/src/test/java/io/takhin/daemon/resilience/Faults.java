@@ -1,7 +1,11 @@
 package io.takhin.daemon.resilience;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.ClusterInfo;
+import io.takhin.common.admin.cluster.Health;
 import io.takhin.common.admin.cluster.HealthAcknowledge;
 import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.topic.TopicDescribe;
@@ -23,16 +27,22 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Injects faults into a cluster in an order that a seed determines, and repairs each. */
+/**
+ * Injects faults into a cluster in an order that a seed determines, and repairs each. A fault that does not happen
+ * fails the test.
+ */
 final class Faults {
 
     private static final Logger LOG = LoggerFactory.getLogger(Faults.class);
+    private static final Duration BRIEFLY = Duration.ofSeconds(3);
 
     private final ProcessCluster cluster;
     private final String topic;
@@ -122,31 +132,30 @@ final class Faults {
             case PAUSE_ANY -> paused(any, longer);
             case ISOLATE_LEADER -> {
                 cluster.links().isolate(leader);
-                elapse(longer);
+                keepCut(longer);
             }
             case ISOLATE_ANY -> {
                 cluster.links().isolate(any);
-                elapse(longer);
+                keepCut(longer);
             }
             case CUT_LINK -> cut(any, other, longer, observer);
             case CUT_LEADERS ->
                 cut(leader, metadata != leader ? metadata : any != leader ? any : other, longer, observer);
             case PARTITION -> {
                 cluster.links().separate(Set.of(any, other));
-                elapse(longer);
+                keepCut(longer);
             }
             case TERMINATE_LEADER -> terminated(leader);
             case TERMINATE_ANY -> terminated(any);
-            case TRANSFER -> transfer(ids.get((ids.indexOf(leader) + 1) % ids.size()));
+            case TRANSFER -> transfer(ids, leader);
             case FULL_DISK -> {
                 SmallDisks.fill(cluster.data(leader), NodeSetup.FREE_RESERVE_BYTES / 2);
                 elapse(longer);
+                cluster.await("node " + leader + " notices its full disk", () -> reportsFullDisk(leader));
                 SmallDisks.empty(cluster.data(leader));
             }
             case KILL_ALL -> {
-                for (int id : ids) {
-                    cluster.kill(id);
-                }
+                ids.forEach(this::kill);
                 ids.forEach(cluster::start);
             }
         }
@@ -161,8 +170,23 @@ final class Faults {
 
     private void cut(int one, int other, long forMs, Observer observer) {
         cluster.links().cut(one, other);
-        elapse(forMs);
+        keepCut(forMs);
         observer.whileCut(one, other);
+    }
+
+    private void keepCut(long forMs) {
+        elapse(forMs);
+        cluster.await("a message that the cut links hold back", cluster.links()::hasHeldBack);
+    }
+
+    /** A node that had crashed by itself would otherwise be restarted unnoticed. */
+    private void kill(int id) {
+        cluster.kill(id);
+        assertEquals(137, cluster.exit(id), () -> "node " + id + " had exited:\n" + cluster.tail(id));
+    }
+
+    private boolean reportsFullDisk(int id) {
+        return cluster.health(id).reasons().stream().map(Health.Reason::code).anyMatch("storage-full"::equals);
     }
 
     /** Kills the leader of the topic's first partition and starts it again; returns which it was. */
@@ -176,17 +200,18 @@ final class Faults {
     }
 
     private void killed(int id, long forMs) throws InterruptedException {
-        cluster.kill(id);
+        kill(id);
         elapse(forMs);
         cluster.start(id);
     }
 
     /** Damages one file in each directory outside {@code logs}; in a Raft log, mostly the open segment. */
     private void damaged(int id) throws IOException, InterruptedException {
-        cluster.kill(id);
+        kill(id);
         // The number of files depends on the timing, and must not change the later faults.
         var choices = new Random(random.nextLong());
         var faults = List.of(FileFault.DELETED, FileFault.EMPTIED, FileFault.CUT, FileFault.ZEROED, FileFault.FLIPPED);
+        int damaged = 0;
         for (var files : filesByDirectory(cluster.data(id))) {
             var file = files.stream()
                     .filter(each -> each.toString().contains("log_inprogress_") && choices.nextBoolean())
@@ -196,8 +221,10 @@ final class Faults {
             if (Files.size(file) > 0) {
                 System.out.println(fault + " " + file);
                 fault.apply(file, file, file, choices);
+                damaged++;
             }
         }
+        assertTrue(damaged > 0, "no file was damaged");
         cluster.start(id);
     }
 
@@ -215,56 +242,72 @@ final class Faults {
     }
 
     private void terminated(int id) throws IOException, InterruptedException {
-        cluster.terminate(id);
+        assertEquals(143, cluster.terminate(id), () -> cluster.tail(id));
         cluster.start(id);
     }
 
-    private void transfer(int to) {
+    /** Tries the nodes after the leader in turn, because a node that is drained or being removed refuses. */
+    private void transfer(List<Integer> ids, int leader) {
+        var order = new ArrayList<>(ids);
+        Collections.rotate(order, -ids.indexOf(leader) - 1);
+        cluster.await("a transfer of leadership", () -> order.stream().anyMatch(this::transfersTo));
+    }
+
+    private boolean transfersTo(int to) {
         try (var admin = cluster.client(to)) {
-            admin.call(
-                    AdminMethods.LEADER_TRANSFER,
-                    new LeaderTransfer.Request(String.valueOf(to), false),
-                    Duration.ofSeconds(30));
+            return admin.call(
+                            AdminMethods.LEADER_TRANSFER,
+                            new LeaderTransfer.Request(String.valueOf(to), false),
+                            Duration.ofSeconds(30))
+                    .changed();
         } catch (TakhinException e) {
             // Refused while the nodes have not seen each other since the last fault.
             LOG.atInfo().setCause(e).log("Leadership was not transferred");
+            return false;
         }
     }
 
     private void paused(int id, long forMs) throws IOException, InterruptedException {
-        cluster.signal(id, "STOP");
+        assertTrue(cluster.signal(id, "STOP"), () -> "node " + id + " had exited:\n" + cluster.tail(id));
         elapse(forMs);
         cluster.signal(id, "CONT");
     }
 
-    /** The leader of the first partition, or another node if nobody says. */
-    private int leader(int otherwise) {
-        try (var admin = cluster.client(otherwise)) {
-            var leader = admin.call(
-                            AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request(topic), Duration.ofSeconds(3))
-                    .partitions()
-                    .getFirst()
-                    .leader();
-            return member(leader, otherwise);
-        } catch (TakhinException e) {
-            return otherwise;
-        }
+    /** The leader of the first partition, as a node knows it. */
+    private int leader(int asked) {
+        var request = new TopicDescribe.Request(topic);
+        return awaitLeader(
+                asked,
+                () -> cluster.call(asked, AdminMethods.TOPIC_DESCRIBE, request, BRIEFLY)
+                        .partitions()
+                        .getFirst()
+                        .leader());
     }
 
-    private int metadataLeader(int otherwise) {
-        try (var admin = cluster.client(otherwise)) {
-            return member(
-                    admin.call(AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), Duration.ofSeconds(3))
-                            .leader(),
-                    otherwise);
-        } catch (TakhinException e) {
-            return otherwise;
-        }
+    private int metadataLeader(int asked) {
+        return awaitLeader(
+                asked,
+                () -> cluster.call(asked, AdminMethods.CLUSTER_INFO, new ClusterInfo.Request(), BRIEFLY)
+                        .leader());
+    }
+
+    /** A fault of a leader must hit one, so this waits for the end of an election. */
+    private int awaitLeader(int asked, Supplier<@Nullable String> query) {
+        var leader = new AtomicReference<String>();
+        cluster.await("a leader that node " + asked + " knows", () -> {
+            try {
+                leader.set(query.get());
+            } catch (TakhinException e) {
+                LOG.atInfo().setCause(e).log("A node does not know the leader");
+            }
+            return leader.get() != null;
+        });
+        return member(leader.get(), asked);
     }
 
     /** A node that is being added or removed can lead as well, but must not be restarted. */
-    private int member(@Nullable String id, int otherwise) {
-        return id != null && cluster.ids().contains(Integer.parseInt(id)) ? Integer.parseInt(id) : otherwise;
+    private int member(String id, int otherwise) {
+        return cluster.ids().contains(Integer.parseInt(id)) ? Integer.parseInt(id) : otherwise;
     }
 
     /** Time in which the cluster works; nothing is to be waited for. */
