@@ -4,6 +4,7 @@ import io.takhin.daemon.harness.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -35,20 +36,22 @@ final class FollowingReader implements AutoCloseable {
      * {@code committed} reads what transactions have committed, where offsets are missing; each list's index is none.
      */
     FollowingReader(String topic, int partitions, String bootstrap, boolean committed) {
+        this(topic, partitions, Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap), committed);
+    }
 
+    /** The same with the settings of a connection, such as a login. */
+    FollowingReader(String topic, int partitions, Map<String, ?> connection, boolean committed) {
         this.next = new long[partitions];
         this.values = IntStream.range(0, partitions)
                 .<List<String>>mapToObj(_ -> Collections.synchronizedList(new ArrayList<>()))
                 .toList();
         this.thread =
-                Thread.ofPlatform().daemon().name("takhin-reader").start(() -> follow(topic, bootstrap, committed));
+                Thread.ofPlatform().daemon().name("takhin-reader").start(() -> follow(topic, connection, committed));
     }
 
     /** Reads until it is told to stop, or fails. */
-    private void follow(String topic, String bootstrap, boolean committed) {
-        Map<String, Object> config = Map.of(
-                ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrap,
+    private void follow(String topic, Map<String, ?> connection, boolean committed) {
+        var config = new HashMap<String, Object>(Map.of(
                 ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
                 "none",
                 ConsumerConfig.ISOLATION_LEVEL_CONFIG,
@@ -58,7 +61,8 @@ final class FollowingReader implements AutoCloseable {
                 ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG,
                 StringDeserializer.class,
                 ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG,
-                StringDeserializer.class);
+                StringDeserializer.class));
+        config.putAll(connection);
         try (var consumer = new KafkaConsumer<String, String>(config)) {
             var partitions = IntStream.range(0, values.size())
                     .mapToObj(partition -> new TopicPartition(topic, partition))

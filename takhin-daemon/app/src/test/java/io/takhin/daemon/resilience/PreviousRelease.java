@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.daemon.JavaCommand;
 import io.takhin.testing.Clone;
+import io.takhin.testing.JavaProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ public final class PreviousRelease {
     /** The command that runs {@code takhin serve} of the release before this one; flags are to be added. */
     public static List<String> serve() throws IOException, InterruptedException {
         var command = program();
+        command.add(command.indexOf("-classpath"), JavaProcess.SERVE_OPTIONS);
         command.add("serve");
         return command;
     }

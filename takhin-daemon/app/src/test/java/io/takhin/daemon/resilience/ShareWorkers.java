@@ -6,6 +6,7 @@ import io.takhin.daemon.harness.Polling;
 import io.takhin.daemon.kafka.ShareClients;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,9 +30,16 @@ final class ShareWorkers implements AutoCloseable {
     private volatile boolean stopped;
 
     ShareWorkers(String bootstrap, String group, String topic, int members) {
+        this(bootstrap, Map.of(), group, topic, members);
+    }
+
+    /** The same with the settings of a login. */
+    ShareWorkers(String bootstrap, Map<String, ?> login, String group, String topic, int members) {
+        var settings = new HashMap<String, Object>(login);
+        settings.put("max.poll.records", 50);
         for (int i = 0; i < members; i++) {
             threads.add(Thread.ofPlatform().start(() -> {
-                try (var member = ShareClients.member(bootstrap, group, topic, Map.of("max.poll.records", 50))) {
+                try (var member = ShareClients.member(bootstrap, group, topic, settings)) {
                     while (!stopped) {
                         work(member);
                     }

@@ -33,7 +33,7 @@ final class Transformer implements AutoCloseable {
 
     private final String in;
     private final String out;
-    private final String bootstrap;
+    private final Map<String, ?> connection;
     private final String protocol;
     private final int abortEvery;
     private final LongConsumer committed;
@@ -56,11 +56,17 @@ final class Transformer implements AutoCloseable {
      * {@code committed} receives the {@link System#nanoTime} at which it began to work on these records.
      */
     Transformer(String in, String out, String bootstrap, String protocol, int abortEvery, LongConsumer committed) {
+        this(in, out, Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap), protocol, abortEvery, committed);
+    }
+
+    /** The same with the settings of a connection, such as a login. */
+    Transformer(
+            String in, String out, Map<String, ?> connection, String protocol, int abortEvery, LongConsumer committed) {
         this.abortEvery = abortEvery;
         this.committed = committed;
         this.in = in;
         this.out = out;
-        this.bootstrap = bootstrap;
+        this.connection = connection;
         this.protocol = protocol;
         this.thread = Thread.ofPlatform()
                 .daemon()
@@ -118,8 +124,6 @@ final class Transformer implements AutoCloseable {
 
     private Map<String, Object> consumer() {
         var config = new HashMap<String, Object>(Map.of(
-                ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrap,
                 ConsumerConfig.GROUP_ID_CONFIG,
                 "transformers-" + protocol,
                 ConsumerConfig.GROUP_PROTOCOL_CONFIG,
@@ -136,6 +140,7 @@ final class Transformer implements AutoCloseable {
                 StringDeserializer.class,
                 ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG,
                 StringDeserializer.class));
+        config.putAll(connection);
         if (protocol.equals("classic")) {
             config.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 6000);
         }
@@ -143,9 +148,7 @@ final class Transformer implements AutoCloseable {
     }
 
     private Map<String, Object> producer() {
-        return Map.of(
-                ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrap,
+        var config = new HashMap<String, Object>(Map.of(
                 ProducerConfig.TRANSACTIONAL_ID_CONFIG,
                 "transformer-" + protocol,
                 ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG,
@@ -155,7 +158,9 @@ final class Transformer implements AutoCloseable {
                 ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG,
                 StringSerializer.class,
                 ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG,
-                StringSerializer.class);
+                StringSerializer.class));
+        config.putAll(connection);
+        return config;
     }
 
     /** How many transactions it knows to be committed. */
