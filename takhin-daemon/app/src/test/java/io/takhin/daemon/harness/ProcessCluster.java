@@ -64,6 +64,7 @@ public final class ProcessCluster extends TestCluster implements AutoCloseable {
     private final SortedMap<Integer, Run> runs = new ConcurrentSkipListMap<>();
     private final List<Process> processes = new CopyOnWriteArrayList<>();
     private @Nullable RaftLinks links;
+    private volatile @Nullable MixedBuilds mixed;
 
     /** Only a single node has these: a temporary directory for its two files, and the line with its addresses. */
     private @Nullable Path temporary;
@@ -112,9 +113,12 @@ public final class ProcessCluster extends TestCluster implements AutoCloseable {
         throw new IllegalStateException("node " + id + " has no directory");
     }
 
-    /** Starts initial voters with this build and with {@link #links} that can be cut; waits until all are ready. */
+    /**
+     * Starts initial voters with this build and with {@link #links} that can be cut; waits until all are ready. With
+     * {@code -Dtakhin.mixed=true}, {@link MixedBuilds} chooses the build for each start of a node instead.
+     */
     public static ProcessCluster startWithLinks(Path directory, int count) throws IOException {
-        return startWithLinks(directory, count, NodeSetup.FAULTS.program().get());
+        return startWithLinks(directory, count, Map.of());
     }
 
     /** The same with a command that takes the flags of {@code takhin serve}, for the first start only. */
@@ -132,7 +136,18 @@ public final class ProcessCluster extends TestCluster implements AutoCloseable {
     public static ProcessCluster startWithLinks(Path directory, int count, Map<String, String> settings)
             throws IOException {
         var program = NodeSetup.FAULTS.program();
-        return startWithLinks(directory, count, settings, _ -> program.get());
+        if (!Boolean.getBoolean("takhin.mixed")) {
+            return startWithLinks(directory, count, settings, _ -> program.get());
+        }
+        var builds = new MixedBuilds(Long.getLong("takhin.seed", 1));
+        var cluster = startWithLinks(
+                directory, count, settings, id -> builds.found(id).serve());
+        cluster.mixed = builds;
+        return cluster.startOrClose(settings, () -> {
+            cluster.terminate(1);
+            cluster.start(1);
+            cluster.awaitReady();
+        });
     }
 
     private static ProcessCluster startWithLinks(
@@ -248,7 +263,7 @@ public final class ProcessCluster extends TestCluster implements AutoCloseable {
 
     /** Starts a node with its id, directory and addresses, and with further flags; does not wait. */
     public void start(int id, String... more) {
-        start(id, setup.program().get(), more);
+        start(id, mixed == null ? setup.program().get() : mixed.next(id, ids()).serve(), more);
     }
 
     /** The same with a command that takes the flags of {@code takhin serve}. */

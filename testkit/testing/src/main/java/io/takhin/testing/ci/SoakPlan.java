@@ -23,6 +23,7 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             run("FaultPointIT", "points=all"),
             run("ManyPartitionsIT#createsThousands*", "topics=10000"),
             run("LongLifeIT", "rounds=45"),
+            run("MixedReleasesIT", "orders=all"),
             run("RecoverPartitionIT#plansAndRecoversMany*", "partitions=1000"),
             run("ClusterTlsIT#clientsSeeNoError*", "securing=all"),
             run("CompatibilityIT", "compatibility=full"));
@@ -66,7 +67,11 @@ record SoakPlan(List<TestRun> once, List<TestRun> seeded) {
             simulation("RequestParserFuzzTest", "fuzz=200000"),
             run("DirectBackendCrashIT", "crash.rounds=10"),
             run("BackupRestoreIT#restoresWhatWasAcknowledged*", "nodes=3", "restores=1", "pause=100"),
-            run("ClusterFaultsIT#keeps*", "faults=6", "kinds=FULL_DISK,KILL_LEADER"));
+            run("ClusterFaultsIT#keeps*", "faults=6", "kinds=FULL_DISK,KILL_LEADER"),
+            run("ClusterFaultsIT#keeps*", "mixed=true"),
+            run("ClusterFaultsIT#loses*", "mixed=true", "duration=PT3M"),
+            run("ExactlyOnceIT", "mixed=true", "faults=4", "linger=20"),
+            run("ShareGroupFaultsIT#*OverCrashesAndTransfers", "mixed=true", "linger=20"));
 
     private static final Pattern TAG = Pattern.compile("@Tag\\(\"soak\"\\)");
 
