@@ -119,6 +119,9 @@ class EarlierBuildIT {
     void movesByTheMirrorOfTheGuide(boolean standalone) throws Exception {
         // Given
         var before = startFilled(standalone);
+        moved.set(
+                "TAKHIN_TOPICS_CONFIGS",
+                "retention.ms=-1,max.message.bytes=2000000,segment.ms=172800000,min.insync.replicas=2");
         moved.startVoters(1);
         var properties = new StringBuilder();
         Workload.login(old.kafka(1), "ops").forEach((name, value) -> properties.append(name + "=" + value + "\n"));
@@ -136,14 +139,14 @@ class EarlierBuildIT {
 
         // Then
         var after = ClientView.of(Workload.login(moved.kafka(1), "ops"));
-        assertEquals(mirrored(before), mirrored(after));
+        assertEquals(mirrored(Moved.expected(before)), mirrored(after));
     }
 
-    /** The lines that the steps with a mirror keep. */
+    /** Omits the ids of topics, which change, and the configs that the guide tells operators to set again. */
     private static List<String> mirrored(List<String> view) {
         return view.stream()
                 .filter(line -> !line.startsWith("topic-id ") && !line.startsWith("group-config "))
-                .map(line -> line.replace(" min.insync.replicas=3", " min.insync.replicas=2"))
+                .filter(line -> !line.endsWith(" errors.deadletterqueue.group.enable=true"))
                 .toList();
     }
 
