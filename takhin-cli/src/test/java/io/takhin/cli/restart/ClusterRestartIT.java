@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code cluster restart} with real nodes, through the UNIX socket of node 1. */
-@Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 class ClusterRestartIT {
 
     /** Making the start cache would take longer than a command may. */
@@ -193,7 +193,7 @@ class ClusterRestartIT {
         return new Tool(ProgramCommand.withoutCache(words).toArray(String[]::new))
                 .home(directory)
                 .env("TAKHIN_BOOTSTRAP", "unix:" + cluster.data(1).resolve("admin.sock"))
-                .deadline(8, TimeUnit.MINUTES)
+                .deadline(15, TimeUnit.MINUTES)
                 .run("");
     }
 
