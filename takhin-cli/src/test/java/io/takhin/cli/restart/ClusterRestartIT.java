@@ -47,17 +47,10 @@ class ClusterRestartIT {
     @Test
     @Tag("long")
     void threeNodesOfThePreviousReleaseAreTakenBackAndThenUpgraded() throws Exception {
-        failsAndThenUpgrades(3, 1);
+        failsAndThenUpgrades(directory, 3, 1);
     }
 
-    /** The command does not notice that the program exits, so the restart waits for its deadline. */
-    @Test
-    @Tag("soak")
-    void fiveNodesOfThePreviousReleaseAreTakenBackAndThenUpgraded() throws Exception {
-        failsAndThenUpgrades(5, 0);
-    }
-
-    private void failsAndThenUpgrades(int count, int statusOfBrokenStart) throws Exception {
+    static void failsAndThenUpgrades(Path directory, int count, int statusOfBrokenStart) throws Exception {
         // Given
         var previous = PreviousRelease.serve();
         var current = SETUP.program().get();
@@ -92,7 +85,7 @@ class ClusterRestartIT {
                 cluster.await("a healthy cluster", () -> cluster.health(1).healthy());
 
                 // When
-                var failed = restart(cluster, options);
+                var failed = restart(directory, cluster, options);
 
                 // Then
                 assertEquals(ExitCode.CONDITION_FALSE.code(), failed.code(), failed::err);
@@ -107,7 +100,7 @@ class ClusterRestartIT {
                 load.awaitProgress();
 
                 // When
-                var upgraded = restart(cluster, options);
+                var upgraded = restart(directory, cluster, options);
 
                 // Then
                 assertEquals(0, upgraded.code(), upgraded::err);
@@ -125,35 +118,6 @@ class ClusterRestartIT {
     }
 
     @Test
-    @Tag("soak")
-    void takesBackTheOnlyNodeThatItCanReachInASecuredCluster() throws Exception {
-        // Given
-        try (var cluster = new ProcessCluster(SETUP);
-                var supervisor = new NodeSupervisor(cluster, (id, program) -> {
-                    if (id == 1 && program.equals("new")) {
-                        return 1;
-                    }
-                    cluster.start(id);
-                    return 0;
-                })) {
-            cluster.startVoters(directory, 1, 2, 3);
-            for (var line : List.of("leader transfer 1", "security enable --yes")) {
-                var cli = CliNodes.root(cluster.data(1));
-                assertEquals(ExitCode.OK, cli.run((line + " --timeout 2m").split(" ", -1)), cli::err);
-            }
-
-            // When
-            var result = restart(
-                    cluster, "--run", supervisor.command("{id}", "new"), "--undo", supervisor.command("{id}", "old"));
-
-            // Then
-            assertEquals(ExitCode.CONDITION_FALSE.code(), result.code(), result::err);
-            assertEquals(List.of("2 new", "3 new", "1 new", "1 old", "3 old", "2 old"), supervisor.requests());
-            assertEquals(List.of("undone", "undone", "undone"), column(result, "state"));
-        }
-    }
-
-    @Test
     @Tag("long")
     void restartsAStandaloneNodeOnlyIfConfirmedAndNoticesACommandWithoutEffect() throws Exception {
         // Given
@@ -167,8 +131,8 @@ class ClusterRestartIT {
             var command = supervisor.command("{id}", "same");
 
             // When
-            var unconfirmed = restart(cluster, "--run", command);
-            var idle = restart(cluster, "--run", "true", "--undo", command, "--yes", "--timeout", "3s");
+            var unconfirmed = restart(directory, cluster, "--run", command);
+            var idle = restart(directory, cluster, "--run", "true", "--undo", command, "--yes", "--timeout", "3s");
 
             // Then
             assertEquals(ExitCode.REFUSED.code(), unconfirmed.code(), unconfirmed::err);
@@ -179,7 +143,7 @@ class ClusterRestartIT {
             assertEquals(List.of(), supervisor.requests());
 
             // When
-            var confirmed = restart(cluster, "--run", command, "--yes");
+            var confirmed = restart(directory, cluster, "--run", command, "--yes");
 
             // Then
             assertEquals(0, confirmed.code(), confirmed::err);
@@ -187,7 +151,8 @@ class ClusterRestartIT {
         }
     }
 
-    private Tool.Result restart(ProcessCluster cluster, String... options) throws IOException, InterruptedException {
+    static Tool.Result restart(Path directory, ProcessCluster cluster, String... options)
+            throws IOException, InterruptedException {
         var words = new ArrayList<>(List.of("cluster", "restart", "--settle", "500ms", "-o", "json"));
         words.addAll(List.of(options));
         return new Tool(ProgramCommand.withoutCache(words).toArray(String[]::new))
@@ -197,7 +162,7 @@ class ClusterRestartIT {
                 .run("");
     }
 
-    private static List<String> column(Tool.Result result, String member) throws IOException {
+    static List<String> column(Tool.Result result, String member) throws IOException {
         return new ObjectMapper()
                 .readTree(result.out())
                 .path("nodes")
