@@ -219,6 +219,7 @@ class MixedReleasesIT {
         var expected = CURRENT.run(cluster.nodes().data(1), reads);
         try (var restored = new ProcessCluster(CliNodes.SERVE)) {
             restored.environment(UserChanges.SETTINGS);
+            restored.set("TAKHIN_SCHEMA_REGISTRY_LISTEN", "127.0.0.1:0");
             backup.restore(restored, directory.resolve("restored"));
             assertEquals(expected, CURRENT.run(restored.data(1), reads));
         }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterRestartIT {
 
     /** Making the start cache would take longer than a command may. */
-    private static final NodeSetup SETUP = new NodeSetup(
+    static final NodeSetup SETUP = new NodeSetup(
             () -> ProgramCommand.withoutCache(List.of("serve")),
             CliNodes.SERVE.defaults(),
             CliNodes.SERVE.polling(),

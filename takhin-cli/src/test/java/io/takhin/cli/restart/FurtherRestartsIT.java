@@ -32,7 +32,7 @@ class FurtherRestartsIT {
     @Test
     void takesBackTheOnlyNodeThatItCanReachInASecuredCluster() throws Exception {
         // Given
-        try (var cluster = new ProcessCluster(SETUP);
+        try (var cluster = new ProcessCluster(ClusterRestartIT.SETUP);
                 var supervisor = new NodeSupervisor(cluster, (id, program) -> {
                     if (id == 1 && program.equals("new")) {
                         return 1;
