@@ -145,6 +145,10 @@ public record ConfigExplainCommand(Clients clients) implements Command {
             if (e.error().code() != ErrorCode.NOT_FOUND) {
                 throw e;
             }
+            if (!node.alive()) {
+                // A node of an earlier release refuses the method before it tries to forward it.
+                throw TakhinException.of(ErrorCode.UNREACHABLE, "node " + node.id() + " is unreachable", e);
+            }
             throw TakhinException.of(
                             ErrorCode.REFUSED,
                             "node " + node.id() + " (" + node.version() + "), or the node that forwards the request,"

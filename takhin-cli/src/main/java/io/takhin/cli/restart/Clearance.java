@@ -108,9 +108,17 @@ final class Clearance {
                 : planner.request().grace();
         if (waiting.hasLasted(limit)) {
             throw TakhinException.of(ErrorCode.REFUSED, refusal + ": " + obstacle)
-                    .withHint("see: takhin health");
+                    .withHint(hint());
         }
         waiting.pause(obstacle);
+    }
+
+    private String hint() {
+        return latest.members().nodes().stream()
+                .filter(node -> !node.alive())
+                .findFirst()
+                .map(node -> "start node " + node.id() + ", or run the command for it alone with --node " + node.id())
+                .orElse("see: takhin health");
     }
 
     /** Looks at the cluster last, so that its report is as new as possible when the command begins. */

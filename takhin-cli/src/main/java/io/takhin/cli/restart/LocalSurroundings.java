@@ -16,16 +16,29 @@ record LocalSurroundings(Invocation invocation, RestartFile file) implements Sur
     /** The journal of an earlier run. One that can't be read only costs restarts, so it is ignored. */
     Optional<Journal> stored() {
         try {
-            return file.read().map(bytes -> RecordJson.read(bytes, Journal.class, RecordJson.Unknown.IGNORE));
+            return read();
         } catch (JsonFormatException e) {
             invocation.warn("the journal of an earlier restart is damaged, so all nodes are restarted");
             return Optional.empty();
         }
     }
 
+    private Optional<Journal> read() {
+        return file.read().map(bytes -> RecordJson.read(bytes, Journal.class, RecordJson.Unknown.IGNORE));
+    }
+
     @Override
     public void save(Journal journal) {
         file.write(new String(RecordJson.toBytes(journal), StandardCharsets.UTF_8) + "\n");
+    }
+
+    @Override
+    public boolean hasJournal() {
+        try {
+            return read().isPresent();
+        } catch (JsonFormatException _) {
+            return false;
+        }
     }
 
     @Override

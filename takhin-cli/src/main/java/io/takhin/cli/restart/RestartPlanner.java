@@ -11,6 +11,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The decisions of a rolling restart, as pure functions. */
@@ -182,6 +184,19 @@ record RestartPlanner(RestartRequest request) {
         return wanted.isEmpty() || wanted.equals(version)
                 ? Optional.empty()
                 : Optional.of("node " + node.id() + " runs version " + version + " instead of " + wanted);
+    }
+
+    /**
+     * The nodes that have got no command, but have a new process all the same, as after a command that names the wrong
+     * node.
+     *
+     * @param uptimeMs the age of a node's process; empty if it does not answer
+     */
+    static List<Node> outOfTurn(Journal journal, long elapsedMs, Function<String, OptionalLong> uptimeMs) {
+        return journal.nodes().stream()
+                .filter(node -> node.stage() == Stage.PENDING || node.stage() == Stage.SKIPPED)
+                .filter(node -> uptimeMs.apply(node.id()).orElse(elapsedMs) < elapsedMs)
+                .toList();
     }
 
     /** A node that had returned, and is not well now. */

@@ -9,6 +9,7 @@ import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -19,6 +20,7 @@ final class RestartSession {
     private final RestartPlanner planner;
     private final AdminCluster cluster;
     private final LocalSurroundings surroundings;
+    private final long beganMs;
 
     RestartSession(Invocation invocation, RestartRequest request, AdminCluster cluster) {
         this.invocation = invocation;
@@ -26,6 +28,7 @@ final class RestartSession {
         this.cluster = cluster;
         this.surroundings = new LocalSurroundings(
                 invocation, RestartFile.of(invocation.globals().target().directories(), cluster.clusterId()));
+        this.beganMs = surroundings.elapsedMs();
     }
 
     void dryRun() throws IOException, InterruptedException {
@@ -93,15 +96,30 @@ final class RestartSession {
             surroundings.file().delete();
         }
         var failure = complete ? null : message(journal, stop);
-        var result = RestartResult.of(journal, observe(), failure);
+        var shown = journal;
+        if (failed) {
+            for (var node : RestartPlanner.outOfTurn(journal, surroundings.elapsedMs() - beganMs, this::uptimeMs)) {
+                shown = shown.with(node.in(Journal.Stage.RESTARTED));
+                failure += "; node " + node.id() + " has restarted out of turn, and stays as it is";
+            }
+        }
+        var result = RestartResult.of(shown, observe(), failure);
         invocation.print(RestartResult.VIEW, result);
         if (failure != null) {
             throw new TakhinException(new AdminError(
-                    journal.hasChanges() ? ErrorCode.PARTIAL : ErrorCode.CONDITION_FALSE,
+                    shown.hasChanges() ? ErrorCode.PARTIAL : ErrorCode.CONDITION_FALSE,
                     failure,
                     false,
-                    journal.hasChanges() ? Applied.YES : Applied.NO,
-                    hint(journal, result)));
+                    shown.hasChanges() ? Applied.YES : Applied.NO,
+                    shown.equals(journal) ? hint(journal, result) : "check that the command restarts the right node"));
+        }
+    }
+
+    private OptionalLong uptimeMs(String id) {
+        try {
+            return OptionalLong.of(cluster.process(id).uptimeMs());
+        } catch (TakhinException _) {
+            return OptionalLong.empty();
         }
     }
 

@@ -60,7 +60,10 @@ final class RollingRestart {
      */
     void run() throws IOException, InterruptedException {
         try {
-            save(journal);
+            // A run that is refused before its first command must leave the journal of an earlier one as it is.
+            if (!surroundings.hasJournal()) {
+                save(journal);
+            }
             awaitEarlierCommand();
             if (!journal.undoing()) {
                 restartAll();
@@ -86,7 +89,7 @@ final class RollingRestart {
             }
             waiting.pause(state);
         }
-        save(journal.withChild(null));
+        journal = journal.withChild(null);
     }
 
     private void restartAll() throws IOException, InterruptedException {

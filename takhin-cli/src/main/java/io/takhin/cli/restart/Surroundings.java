@@ -25,4 +25,7 @@ interface Surroundings {
 
     /** Stores the journal, so that it outlasts this process. */
     void save(Journal journal);
+
+    /** Whether a readable journal is stored. */
+    boolean hasJournal();
 }

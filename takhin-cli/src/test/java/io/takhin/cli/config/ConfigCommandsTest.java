@@ -99,6 +99,16 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void doesNotBlameTheReleaseOfANodeThatIsDown() {
+        // Given
+        var cluster = new FakeCluster();
+        cluster.third.fail(AdminMethods.NODE_CONFIG, AdminError.of(ErrorCode.NOT_FOUND, "unknown path"));
+
+        // When, Then
+        assertEquals(ExitCode.UNREACHABLE, new CliRun(cluster).run("config", "explain", "--node", "3"));
+    }
+
+    @Test
     void refusesToExplainInvalidTopicConfigs() throws IOException {
         // Given
         var file = Files.writeString(home.resolve("bad.yaml"), "topics:\n  configs:\n    retention.ms: soon\n");

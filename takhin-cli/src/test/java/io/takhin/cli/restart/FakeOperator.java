@@ -224,6 +224,11 @@ final class FakeOperator implements Cluster, Lease.Store, Shell, Surroundings {
         step();
     }
 
+    @Override
+    public boolean hasJournal() {
+        return file.isPresent();
+    }
+
     private final class FakeJob implements Job {
 
         private final int number;

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,6 +139,44 @@ class RollingRestartTest {
         // Then
         assertTrue(end.isSuccess(), end::message);
         assertEquals(List.of("new 3", "new 2"), operator.commands);
+    }
+
+    @Test
+    void continuesAfterAnotherRunWasRefused() throws IOException {
+        // Given
+        operator.effects = (_, id) -> id.equals("3") ? Effect.PROGRAM_EXITS : Effect.RESTART;
+        operator.run(PLAIN);
+        operator.effects = (_, _) -> Effect.RESTART;
+        var refused = operator.run(FakeOperator.request(false, List.of("2"), Optional.empty()));
+
+        // When
+        var end = operator.run(PLAIN);
+
+        // Then
+        assertEquals(
+                "start node 3, or run the command for it alone with --node 3",
+                refused.error().orElseThrow().error().hint());
+        assertTrue(end.isSuccess(), end::message);
+        assertEquals(List.of("new 2", "new 3", "new 3", "new 1"), operator.commands);
+    }
+
+    @Test
+    void findsTheNodeThatACommandHasRestartedInsteadOfItsOwn() throws IOException {
+        // Given
+        cluster.advance(60_000);
+        long beganMs = cluster.nowMs();
+        operator.effects = (_, _) -> Effect.NOTHING;
+        cluster.after(2_000, () -> cluster.start(cluster.node("3"), FakeNodes.NEW, Phase.WELL, 1_000));
+
+        // When
+        var end = operator.run(PLAIN);
+
+        // Then
+        var others = RestartPlanner.outOfTurn(
+                end.journal(),
+                cluster.nowMs() - beganMs,
+                id -> OptionalLong.of(operator.process(id).uptimeMs()));
+        assertEquals(List.of("3"), others.stream().map(Journal.Node::id).toList());
     }
 
     @Test
