@@ -29,6 +29,8 @@ class PinnedFilesTest {
             "be4a66ec57261b8a15bd40816babed5845df24dddcf4f07bf62e78989f5f968c");
 
     private static final Map<String, String> FORMATS = Map.of(
+            "takhin-cli/src/test/resources/formats/records-49af00b69.txt",
+            "35854fb190db49a7ddf3608f6e00542d3f3c27f451d7e729e6fbd5cf54703bef",
             "takhin-daemon/cluster/src/test/resources/formats/level-1.txt",
             "b93b40a40acce1a563d42ced857dcd22430e3d37827480564dce22134695e869",
             "takhin-daemon/cluster/src/test/resources/formats/nodes-level-1.txt",

@@ -101,8 +101,8 @@ class ConfigCommandsTest {
     @Test
     void doesNotBlameTheReleaseOfANodeThatIsDown() {
         // Given
-        var cluster = new FakeCluster();
-        cluster.third.fail(AdminMethods.NODE_CONFIG, AdminError.of(ErrorCode.NOT_FOUND, "unknown path"));
+        var cluster = new FakeCluster("");
+        cluster.first.fail(AdminMethods.NODE_CONFIG.at("3"), AdminError.of(ErrorCode.NOT_FOUND, "unknown path"));
 
         // When, Then
         assertEquals(ExitCode.UNREACHABLE, new CliRun(cluster).run("config", "explain", "--node", "3"));
