@@ -84,7 +84,7 @@ class RecordListTest {
             YES
         }
 
-        record Cast(List<Kind> kinds) implements Before {}
+        record Cast(List<Before.Kind> kinds) implements Before {}
 
         record Revoke(int term) implements Before {}
     }
@@ -97,7 +97,7 @@ class RecordListTest {
             UNGATED
         }
 
-        record Cast(List<Kind> kinds) implements After {}
+        record Cast(List<After.Kind> kinds) implements After {}
 
         record Withdraw(int term) implements After {}
 
