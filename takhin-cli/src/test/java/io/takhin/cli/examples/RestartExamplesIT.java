@@ -39,8 +39,10 @@ final class RestartExamplesIT extends ExampleShell {
             return 0;
         }));
         var leadersWhenStopped = new ConcurrentHashMap<Integer, List<String>>();
-        supervisor.beforeStop(id -> leadersWhenStopped.putIfAbsent(
-                id, cluster.leaders(id).stream().map(group -> group.leader()).toList()));
+        // Only at the first stop: the run that continues may stop a node that is still starting.
+        supervisor.beforeStop(id -> leadersWhenStopped.computeIfAbsent(
+                id,
+                _ -> cluster.leaders(id).stream().map(group -> group.leader()).toList()));
         program("ssh", "id=${1#db}; for last; do :; done; exec " + supervisor.command("$id", "$last"));
         replace("{host}", "db{id}");
         replace("cluster restart", "cluster restart --settle 500ms");
