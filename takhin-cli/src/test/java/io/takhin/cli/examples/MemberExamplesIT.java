@@ -84,7 +84,8 @@ final class MemberExamplesIT extends ExampleShell {
         // When, Then
         assertRows(
                 example("roles and lag"), "NODE ROLE ALIVE LEADS LAG", "1 voter yes \\d \\d+", "3 voter yes \\d \\d+");
-        assertRows(example("racks"), "2 .* " + cluster.admin(2) + " " + cluster.kafka(2) + " east \\d+\\.\\d+\\S+");
+        assertRows(
+                example("racks"), "2 .* \\d+\\.\\d+\\S+ \\d+ " + cluster.admin(2) + " " + cluster.kafka(2) + " east");
         example("each of three nodes");
         for (int id = 1; id <= 3; id++) {
             awaitRow("topic describe orders", "\\d " + id);
