@@ -147,13 +147,14 @@ public final class RecordJson {
      *
      * @param what names the entry or file in the message
      * @throws UnsupportedLevelException if it does not match the type
-     * @throws JsonFormatException if it is not JSON, which no release writes
+     * @throws JsonFormatException if it is not a JSON object, which no release writes
      */
     public static <T> T readStored(byte[] json, Class<T> type, Object what) {
         try {
             return read(json, type, Unknown.REFUSE);
         } catch (JsonFormatException e) {
-            throw e.getCause() instanceof IOException ? e : UnsupportedLevelException.of(what, Causes.text(e));
+            boolean isObject = json.length > 0 && json[0] == '{' && !(e.getCause() instanceof IOException);
+            throw isObject ? UnsupportedLevelException.of(what, Causes.text(e)) : e;
         }
     }
 

@@ -1475,10 +1475,10 @@ class ReplicaRecoveryTest {
         var before = node.group.image();
 
         // When
-        var reply = node.apply(ByteBuffer.wrap("{\"deleteTopic\":{}}".getBytes(StandardCharsets.UTF_8)));
+        var reply = node.apply(ByteBuffer.wrap(new byte[] {DataMachine.COMMAND}));
         node.apply(ByteBuffer.allocate(0));
         node.apply(ByteBuffer.wrap(new byte[] {AppendEntry.KIND, 0, 0}));
-        node.apply(ByteBuffer.wrap(new byte[] {DataMachine.COMMAND, '{', '}'}));
+        node.apply(ByteBuffer.wrap(new byte[] {DataMachine.COMMAND, '{'}));
 
         // Then
         assertEquals(before, node.group.image());

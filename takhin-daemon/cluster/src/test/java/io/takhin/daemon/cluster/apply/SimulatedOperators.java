@@ -6,6 +6,7 @@ import io.takhin.daemon.core.FeatureLevel;
 import io.takhin.daemon.core.metadata.MetadataCommand;
 import io.takhin.daemon.core.replica.DataCommand;
 import io.takhin.daemon.core.replica.DataGroupImage;
+import io.takhin.daemon.core.replica.DataMachine;
 import io.takhin.daemon.core.replica.TopicUpdates;
 import io.takhin.daemon.core.security.SecurityChange;
 import java.nio.ByteBuffer;
@@ -60,12 +61,15 @@ final class SimulatedOperators {
         }
     }
 
+    /** An entry that no release writes. Replicas would stop at one that a newer release might have written. */
     private ByteBuffer nonsense() {
         var bytes = new byte[random.nextInt(20)];
         random.nextBytes(bytes);
-        return random.nextBoolean()
-                ? ByteBuffer.wrap(bytes)
-                : ByteBuffer.wrap("{\"deleteTopic\":{}}".getBytes(StandardCharsets.UTF_8));
+        var content = random.nextBoolean() ? bytes : "{\"type\":\"trim\"".getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1 + content.length)
+                .put(DataMachine.COMMAND)
+                .put(content)
+                .flip();
     }
 
     private MetadataCommand next() {
