@@ -24,7 +24,7 @@ if [[ ! -d $jars ]]; then
   build=$(mktemp -d "$jars.XXXX")
   trap 'rm -rf "$build"' EXIT
   git -C "$root" archive "$commit" | tar -x -C "$build"
-  (cd "$build" && ./mvnw -q -B -Dstyle.color=never -Dquick package) >&2 </dev/null 9>&-
+  (cd "$build" && "$root/mvnw" -q -B -Dstyle.color=never -Dquick package) >&2 </dev/null 9>&-
   mkdir "$build/jars"
   cp "$build"/takhin-cli/target/quick/{takhin-cli-*.jar,lib/*.jar} "$build/jars"
   mv "$build/jars" "$jars"
