@@ -41,8 +41,6 @@
          pay off. In integration tests it would take CPU time from the daemons. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <it.jit>-XX:TieredStopAtLevel=1</it.jit>
-    <!-- The program that the build starts: the toolchain's, unless the profile jdk-25 names Maven's own. -->
-    <build.java>java</build.java>
     <!-- Whether the daemon's tests make an AOT cache before the first node starts. -->
     <takhin.startCache>false</takhin.startCache>
     <!-- Seconds after which the integration tests of a module are killed. -->
@@ -62,7 +60,7 @@
     <!-- The one that kafka-coordinator-common was built with. -->
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
     <version.jackson>2.23.1</version.jackson>
-    <version.jline>4.7.0</version.jline>
+    <version.jline>4.7.1</version.jline>
     <version.jmh>1.37</version.jmh>
     <!-- The JOSE library that Kafka uses: 300 KB, and no dependency but SLF4J. -->
     <version.jose4j>0.9.7</version.jose4j>
@@ -75,7 +73,7 @@
     <!-- The runtime of Wire and Okio. -->
     <version.kotlin>2.5.0</version.kotlin>
     <version.bouncycastle>1.87</version.bouncycastle>
-    <version.maven-artifact>3.9.16</version.maven-artifact>
+    <version.maven-artifact>3.10.3</version.maven-artifact>
     <!-- The codecs of kafka-clients; LZ4 and Snappy are newer than in its release 4.4.0, which names 1.11.2 and 1.1.10.7. -->
     <version.lz4>1.17.1</version.lz4>
     <version.logback>1.6.10</version.logback>
@@ -923,11 +921,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -947,16 +945,12 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
-        </plugin>
-        <plugin>
-          <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.3.0</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -967,24 +961,6 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Maven runs on Java 17 or newer; everything it compiles and starts runs on this JDK. -->
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Maven prints the id when the goal fails, and the goal's own message does not say what to do. -->
-            <id>takhin needs a JDK 25: install one under /usr/lib/jvm or name it in JAVA25_HOME</id>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,26)</version>
-              <!-- If Maven itself runs on a JDK 25, as with ./mvnw, all modules share its warm compiler. -->
-              <useJdk>IfMatch</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -1044,15 +1020,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>jdk-25</id>
-      <activation>
-        <jdk>[25,26)</jdk>
-      </activation>
-      <properties>
-        <build.java>${java.home}/bin/java</build.java>
-      </properties>
-    </profile>
     <profile>
       <id>long</id>
       <properties>
@@ -1149,10 +1116,11 @@
                 <configuration>
                   <rules>
                     <requireMavenVersion>
-                      <version>[3.8,)</version>
+                      <version>[3.10,)</version>
                     </requireMavenVersion>
                     <requireJavaVersion>
-                      <version>[17,)</version>
+                      <version>[25,26)</version>
+                      <message>takhin needs a JDK 25. ./mvnw finds one, or says how to install it.</message>
                     </requireJavaVersion>
                     <banDuplicatePomDependencyVersions/>
                     <requireUpperBoundDeps/>
@@ -1202,25 +1170,11 @@
                      processing about annotations that no processor claims; serial about exceptions, and nothing here
                      is serialised by Java. -->
                 <arg>-Xlint:all,-classfile,-path,-processing,-serial</arg>
+                <!-- Error Prone works inside javac; .mvn/jvm.config gives it access. -->
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- NullAway reads type annotations of compiled classes. -->
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- For the toolchain's javac, which runs for seconds. .mvn/jvm.config has the options for the javac in Maven. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseParallelGC</arg>
-                <arg>-J-Xms512m</arg>
-                <!-- Error Prone works inside javac. -->
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
             </configuration>
             <executions>

@@ -7,7 +7,7 @@ project:
   copyright: The takhin authors
   license: Apache-2.0
   languages:
-    java: {groupId: io.takhin, version: "17"}
+    java: {groupId: io.takhin, version: "25"}
 release:
   github:
     owner: "@owner@"

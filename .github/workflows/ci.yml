@@ -21,6 +21,8 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, check-latest: true}
+      - uses: actions/setup-node@v5
+        with: {node-version: 26}
       - uses: azure/setup-helm@v4
       - run: git config --global safe.directory "$PWD" && .ci/run shard ${{ matrix.shard }}
   workflows:
@@ -50,7 +52,7 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, check-latest: true}
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq maven zlib1g-dev rpm cpio man-db buildah skopeo
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq zlib1g-dev rpm cpio man-db buildah skopeo
       - run: sudo --preserve-env=JAVA_HOME packaging/build.sh ${{ github.ref_type == 'tag' && '--release' || '--fast' }} all rpm oci
       - run: sudo packaging/test/install.sh
       - run: packaging/test/compose.sh

@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 /**
  * Formats every Java source of the project with palantir-java-format: {@code Format fix|check ROOT}.
  *
- * <p>{@code fix} rewrites what is not formatted and names it; {@code check} only names it and exits 1. A program of our
- * own because Maven may run on an older Java, which cannot parse these sources: this one runs on the project's JDK,
- * once for all modules.
+ * <p>{@code fix} rewrites what is not formatted and names it; {@code check} only names it and exits 1. It runs once for
+ * all modules.
  */
 public final class Format {
 

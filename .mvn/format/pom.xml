@@ -59,7 +59,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${build.java}</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <arguments>
                     <argument>-XX:+UseSerialGC</argument>
                     <argument>-XX:TieredStopAtLevel=1</argument>

@@ -14,7 +14,7 @@
   <description>A Spring Boot application that is tested over a failover of takhin.</description>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <takhin.version>0.3.0-SNAPSHOT</takhin.version>
     <takhin.program/>
   </properties>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Uses a rehearsed release in target/release as its users would: checks the signed checksums, runs the single file as a user who is
-# not root, and tests the Spring example outside the clone, without takhin on the PATH. Run it as root, with Java 17 as Maven's JDK.
+# not root, and tests the Spring example outside the clone, without takhin on the PATH. Run it as root.
 # shellcheck disable=SC2154 # lib.sh sets them
 set -euo pipefail
 

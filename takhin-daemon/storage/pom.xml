@@ -72,7 +72,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>${build.java}</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>@${root.dir}/packaging/jvm/access.jvm</argument>
                 <argument>-XX:TieredStopAtLevel=1</argument>

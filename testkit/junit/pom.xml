@@ -13,7 +13,6 @@
   <description>A JUnit extension that runs takhin in child processes, for the tests of applications.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <maven.main.skip>${test.modules.skip}</maven.main.skip>
   </properties>
 

@@ -12,10 +12,6 @@
   <name>takhin-testcontainers</name>
   <description>A Testcontainers module for the image of takhin.</description>
 
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.testcontainers</groupId>

@@ -196,9 +196,7 @@ class CompatibilityIT {
     private static ProcessBuilder started(List<String> command) {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment()
-                .putIfAbsent(
-                        "NODE_PATH",
-                        Path.of("target", "node_modules").toAbsolutePath().toString());
+                .putIfAbsent("NODE_PATH", Clone.file("node_modules").toString());
         return builder;
     }
 

@@ -8,6 +8,7 @@ import io.takhin.common.oidc.ProviderClient;
 import io.takhin.daemon.browser.Chromium;
 import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.junit.process.FreePorts;
+import io.takhin.testing.Clone;
 import io.takhin.testing.FakeProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,13 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kafka's client and the web UI log in at oidc-provider, a certified OpenID provider for Node.js. */
 @Tag("soak")
-@EnabledIf(
-        value = "isInstalled",
-        disabledReason = "needs: npm install --no-save --prefix takhin-daemon/app/target oidc-provider@8.8.1")
+@EnabledIf(value = "isInstalled", disabledReason = "needs: npm ci")
 class RealProviderIT {
 
-    private static final Path MODULES =
-            Path.of(System.getProperty("takhin.modules", "target/node_modules")).toAbsolutePath();
+    private static final Path MODULES = Clone.file("node_modules");
 
     @TempDir
     private static Path directory;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.harness.RegistryHttp;
+import io.takhin.testing.Clone;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +23,7 @@ import org.slf4j.Logger;
 class SchemaClientsIT {
 
     private static final Path SCRIPTS = Path.of("src/test/resources/schema-clients");
-    private static final Path MODULES =
-            Path.of(System.getProperty("takhin.modules", "target/node_modules")).toAbsolutePath();
+    private static final Path MODULES = Clone.file("node_modules");
     private static final Path PYTHON = Path.of(System.getProperty("takhin.python", "target/python/bin/python"));
     private static final Path FLINK = Path.of(System.getProperty("takhin.flink", "target/schema-clients/flink.jar"));
 

@@ -84,10 +84,7 @@ class ProtobufCorpusTest {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void takesGooglesApis() throws IOException {
         // Given
-        var root = Path.of(System.getProperty(
-                        "takhin.modules",
-                        Clone.file("takhin-daemon/app/target/node_modules").toString()))
-                .resolve("google-proto-files");
+        var root = Clone.file("node_modules/google-proto-files");
         assumeTrue(Files.isDirectory(root), "the npm package google-proto-files is not installed");
 
         // When

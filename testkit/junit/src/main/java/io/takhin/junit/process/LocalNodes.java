@@ -34,7 +34,7 @@ public final class LocalNodes implements AutoCloseable {
 
     /** The ports of a node, which are chosen at the first call. */
     public Ports ports(int id) {
-        return ports.computeIfAbsent(id, unused -> {
+        return ports.computeIfAbsent(id, _ -> {
             try {
                 return new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next(), FreePorts.next());
             } catch (IOException e) {

@@ -52,7 +52,7 @@ final class Reaper {
 
     void add(Process process) {
         send("+" + process.pid());
-        var unused = process.onExit().thenRun(() -> send("-" + process.pid()));
+        var _ = process.onExit().thenRun(() -> send("-" + process.pid()));
     }
 
     void add(Path directory) {
