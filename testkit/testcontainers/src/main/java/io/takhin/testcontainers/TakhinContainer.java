@@ -15,7 +15,7 @@ import org.testcontainers.utility.DockerImageName;
  * One node of takhin in a container, for Kafka clients of the test and of other containers.
  *
  * <pre>
- * try (var takhin = new TakhinContainer("takhin:0.2.0").withTopic("orders", 3)) {
+ * try (var takhin = new TakhinContainer("takhin:0.3.0").withTopic("orders", 3)) {
  *     takhin.start();
  *     var application = new Application(takhin.getBootstrapServers());
  * }
@@ -38,7 +38,7 @@ public final class TakhinContainer extends GenericContainer<TakhinContainer> {
 
     private final Map<String, Integer> topics = new LinkedHashMap<>();
 
-    /** A container of an image such as {@code takhin:0.2.0}. */
+    /** A container of an image such as {@code takhin:0.3.0}. */
     public TakhinContainer(String image) {
         this(DockerImageName.parse(image));
     }
