@@ -1,12 +1,14 @@
 package io.takhin.daemon.resilience;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.cluster.ClusterUpgrade;
 import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.member.LeaderTransfer;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.admin.topic.TopicTrim;
 import io.takhin.common.error.ErrorCode;
@@ -60,7 +62,8 @@ class NextReleaseIT {
                 assertTrue(refused.error().message().contains("level " + NEXT + ": node 1 runs"), refused::getMessage);
             }
             // The trims of the next release have a component of its level, which no leader may propose yet.
-            assertThrows(TakhinException.class, () -> trim(cluster, 3, Duration.ofSeconds(5)));
+            cluster.call(3, AdminMethods.LEADER_TRANSFER, new LeaderTransfer.Request("3", false), TIMEOUT);
+            assertNotNull(trim(cluster, 3, Duration.ofSeconds(5)).error());
             work(cluster, producers);
             assertEquals(List.of(), cluster.health(1).problems());
 
@@ -69,7 +72,7 @@ class NextReleaseIT {
             cluster.start(1, next);
             cluster.awaitReady();
             assertEquals(NEXT, upgrade(cluster, 1).featureLevel());
-            trim(cluster, 3, TIMEOUT);
+            assertEquals(1, trim(cluster, 3, TIMEOUT).after());
             work(cluster, producers);
             cluster.kill(1);
             cluster.start(1);
@@ -119,9 +122,11 @@ class NextReleaseIT {
         return new FollowingReader(TOPIC, 1, cluster.bootstrap());
     }
 
-    private static void trim(ProcessCluster cluster, int id, Duration timeout) {
+    private static TopicTrim.Trimmed trim(ProcessCluster cluster, int id, Duration timeout) {
         var request = new TopicTrim.Request(TOPIC, List.of(), OffsetSpec.parse("1"), false);
-        cluster.call(id, AdminMethods.TOPIC_TRIM, request, timeout);
+        return cluster.call(id, AdminMethods.TOPIC_TRIM, request, timeout)
+                .partitions()
+                .getFirst();
     }
 
     private static ClusterUpgrade.Reply upgrade(ProcessCluster cluster, int id) {
