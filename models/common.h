@@ -1,4 +1,4 @@
-/* How the models plant a defect and check a property. See docs/models.md. */
+/* How the models plant a defect and check a property. See docs/design/models.md. */
 
 /* -DDEFECT=name plants one of the defects that the model lists. */
 #ifndef DEFECT

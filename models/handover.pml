@@ -1,6 +1,6 @@
 /*
  * The handover of one partition between data groups, its recovery, and the fate of its log on one node.
- * docs/models.md explains how to read and run this model.
+ * docs/design/models.md explains how to read and run this model.
  *
  * Raft is assumed to be correct, so a data group is the list of its committed entries. One node is modelled with its
  * replicas, snapshots and files. The other nodes appear only as the majorities that they form and the copies that they
@@ -166,7 +166,7 @@ inline begin_copy() {
 #define HasLaterOwner (log.state != MISSING && log.history >= claim.history && \
     (log.generation > claim.generation || log.generation == claim.generation && log.group > newest))
 
-/* Decides what the newest claim does to the log, and does it. As in the table of docs/design.md, the first matching row counts. */
+/* Decides what the newest claim does to the log, and does it. As in the table of docs/design/partition-logs.md, the first matching row counts. */
 inline fate() {
     if
     :: HasLaterOwner && !planted(manifest_has_no_owner) && !(planted(older_snapshot_cuts) && !recovered) ->

@@ -1,6 +1,6 @@
 /*
  * Elections in a Raft group of three voters whose disks lose acknowledged entries.
- * docs/models.md explains how to read and run this model.
+ * docs/design/models.md explains how to read and run this model.
  *
  * An election, and the replication of one entry, are single steps between two nodes; the third node may be down or
  * unreachable. The two messages that can outlive a loss are delayed: an acknowledgement, and a report of a log.

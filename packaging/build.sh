@@ -13,7 +13,7 @@
 #   --built    package the jars that `./mvnw verify -Prelease` has built in this clone, instead of compiling them again
 #   --release  refuse a JDK that is older than packaging/gaps.txt allows, instead of warning
 # PACKAGE_VERSION overrides the version of the pom. CACHES is a directory with the AOT caches of an earlier build of the
-# same sources: training is not reproducible (docs/design.md, "Packages and start-up").
+# same sources: training is not reproducible (docs/design/packages.md).
 # Needs a JDK 25, gcc, make, binutils, zlib1g-dev and dpkg; for rpm the package rpm, for oci buildah.
 # shellcheck disable=SC2034,SC2154 # the steps use and set them
 set -euo pipefail

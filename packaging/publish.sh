@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Signs and publishes what stage.sh has collected. docs/releasing.md lists the accounts and variables that this needs.
+# Signs and publishes what stage.sh has collected. RELEASING.md lists the accounts and variables that this needs.
 #   packaging/publish.sh --rehearse    signs with a throwaway key, whose public part is target/release/rehearsal.asc, and uploads nothing
 #   packaging/publish.sh TAG
 # shellcheck disable=SC2154 # settings.sh sets them

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes a release from a clean main, without publishing it. docs/releasing.md explains the steps.
+# Makes a release from a clean main, without publishing it. RELEASING.md explains the steps.
 #   packaging/release.sh VERSION NEXT     for example 0.3.0 0.4.0
 set -euo pipefail
 
@@ -31,7 +31,7 @@ set_version() {
 
 say "setting version $version"
 set_version "$version"
-sed -i "s:<version>[^<]*:<version>$version:" docs/testing.md
+sed -i "s:<version>[^<]*:<version>$version:" docs/guides/testing.md
 sed -i "s|\(<project.build.outputTimestamp>\)[^<]*|\1$(date -u +%FT00:00:00Z)|" pom.xml
 sed -Ei "s/^(version: |appVersion: \")[0-9.]+/\1$version/" packaging/kubernetes/takhin/Chart.yaml
 git grep -lE 'takhin:[0-9]+\.[0-9]+\.[0-9]+' docs packaging | xargs sed -Ei "s/takhin:[0-9]+\.[0-9]+\.[0-9]+/takhin:$version/"

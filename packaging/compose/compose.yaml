@@ -4,7 +4,7 @@
 # Kafka clients on this machine connect to 127.0.0.1:9092, those in containers of the same network to node1:29092.
 # The web UI and the admin RPC are at http://127.0.0.1:7070.
 # For a schema registry at http://127.0.0.1:8081, and at node1:8081 for containers, set TAKHIN_SCHEMA_REGISTRY_LISTEN=0.0.0.0 before "up".
-# There is neither TLS nor authentication, which is right for development only: see docs/security.md.
+# There is neither TLS nor authentication, which is right for development only: see docs/guides/secure.md.
 x-node: &node
   image: ${TAKHIN_IMAGE:-takhin:0.3.0}
   restart: on-failure

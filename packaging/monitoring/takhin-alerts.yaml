@@ -180,7 +180,7 @@ groups:
           severity: warning
         annotations:
           summary: 'Memory pool {{ $labels.pool }} on {{ $labels.instance }} is exhausted: requests are refused or wait.'
-          description: 'Give the node more heap, see docs/limits.md.'
+          description: 'Give the node more heap, see docs/reference/limits.md.'
 
       - alert: TakhinGarbageCollection
         expr: 'rate(takhin_gc_seconds_total[5m]) > 0.2'

@@ -7,7 +7,7 @@ test_tar() { # TAR_GZ
   mkdir "$place"
   tar -C "$place" -xzf "$1"
   takhin=$(only "$place"/takhin-*)/bin/takhin
-  # docs/tarball.md installs these.
+  # docs/guides/tarball.md installs these.
   [[ -r ${takhin%/bin/takhin}/share/systemd/takhin.service && -r ${takhin%/bin/takhin}/share/systemd/takhin.yaml ]] ||
     die 'the systemd unit or its configuration file is missing'
   local version

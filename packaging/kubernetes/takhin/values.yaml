@@ -66,6 +66,6 @@ apply:
   # The secret whose keys passwordFile names.
   passwordsSecret: ""
 
-# More settings, as environment variables: docs/configuration.md has all of them.
+# More settings, as environment variables: docs/reference/configuration.md has all of them.
 env: {}
 #  TAKHIN_TOPICS_AUTO_CREATE: "true"

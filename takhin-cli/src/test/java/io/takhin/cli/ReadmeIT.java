@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the commands of the README and of "Getting started" in order, in one shell. A separate network namespace makes
- * the default ports available.
+ * Runs the commands of the guides to which the README sends a new user, "Install takhin" and "Getting started", in
+ * order and in one shell. A separate network namespace makes the default ports available.
  */
 @Tag("long")
 class ReadmeIT {
 
-    private static final Path README = Path.of("..", "README.md");
-    private static final Path GETTING_STARTED = Path.of("..", "docs", "getting-started.md");
+    private static final Path INSTALL = Path.of("..", "docs", "guides", "install.md");
+    private static final Path GETTING_STARTED = Path.of("..", "docs", "guides", "getting-started.md");
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
     /** Replaces commands that a machine may not have, or that a test must not run. */
@@ -48,7 +48,7 @@ class ReadmeIT {
         // Given
         assumeTrue(Tool.isThere("unshare") && Tool.isThere("ip"), "unshare or ip is not installed");
         assumeTrue(new Tool("unshare", "-n", "true").run("").code() == 0, "a network namespace needs root");
-        var commands = BLOCK.matcher(Files.readString(README) + Files.readString(GETTING_STARTED))
+        var commands = BLOCK.matcher(Files.readString(INSTALL) + Files.readString(GETTING_STARTED))
                 .results()
                 .map(block -> block.group(1))
                 .collect(Collectors.joining());

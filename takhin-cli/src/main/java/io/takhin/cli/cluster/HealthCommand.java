@@ -63,7 +63,7 @@ public record HealthCommand(Clients clients) implements Command {
                 .details("The node polls the other nodes first. Each node also probes itself every ten seconds, as a"
                         + " client at its advertised addresses; probe-failed names what a client can't do.")
                 .details("Warnings, such as a replica that was repaired, change the exit code only with --strict."
-                        + " docs/problems.md lists all codes.")
+                        + " docs/reference/problems.md lists all codes.")
                 .options(MIN_TOLERANCE, STRICT, ACKNOWLEDGE, DELETE_UNREADABLE)
                 .exits(ExitCode.REFUSED, ExitCode.CONDITION_FALSE)
                 .example("takhin health --min-tolerance 1", "before a rolling restart: can one node be down?")

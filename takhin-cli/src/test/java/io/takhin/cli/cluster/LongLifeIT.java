@@ -238,7 +238,7 @@ class LongLifeIT {
         assertEquals(Map.of(), growth);
     }
 
-    /** Only what is listed in docs/design.md may depend on the number of rounds. */
+    /** Only what is listed in docs/design/memory.md may depend on the number of rounds. */
     private static long allowedGrowth(String name) {
         return switch (name.replaceFirst("\\$\\$Lambda.*", "").replaceFirst(".*\\.", "")) {
             case "MemberMonitor$Answer",

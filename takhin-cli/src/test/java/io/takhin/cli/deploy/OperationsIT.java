@@ -12,20 +12,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of the pages for operators work one after the other. */
+/** The commands of the guides for operators work one after the other. */
 @Tag("soak")
 class OperationsIT {
 
     @Test
-    @Timeout(value = 6, unit = TimeUnit.MINUTES)
-    void growsReplacesUpgradesAndRestores(@TempDir Path directory) throws IOException, InterruptedException {
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void securesLoadsReplacesUpgradesAndRestores(@TempDir Path directory) throws IOException, InterruptedException {
+        // Given
+        var commands =
+                PageCommands.of("cluster.md", "users.md", "records.md", "replace-node.md", "upgrade.md", "backup.md")
+                        + "takhin topic delete events --yes\n"
+                        + PageCommands.of("restore.md");
+
         // When
-        var out = PageCommands.run("operations.md", directory);
+        var out = PageCommands.run(commands, directory, "kcat", "openssl");
 
         // Then
         assertEquals(2, out.lines().filter("1000"::equals).count(), out);
+        assertEquals(2, out.lines().filter("100000"::equals).count(), out);
         assertEquals(
-                6,
+                9,
                 out.lines()
                         .filter(line -> line.matches("\\d +db\\d +restarted .*"))
                         .count(),
@@ -35,20 +42,20 @@ class OperationsIT {
     }
 
     @Test
-    @Timeout(value = 6, unit = TimeUnit.MINUTES)
-    void securesThreeServersFromTheFirstMinute(@TempDir Path directory) throws IOException, InterruptedException {
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void growsOnATrustedNetwork(@TempDir Path directory) throws IOException, InterruptedException {
         // When
-        var out = PageCommands.run("security.md", directory, "kcat");
+        var out = PageCommands.run(PageCommands.of("trusted-network.md"), directory);
 
         // Then
-        assertTrue(out.strip().endsWith("\n1000"), out);
+        assertTrue(Pattern.compile("Voters: +3 of 3 alive").matcher(out).find(), out);
     }
 
     @Test
-    @Timeout(value = 6, unit = TimeUnit.MINUTES)
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void securesThreeServersFromTheTarball(@TempDir Path directory) throws IOException, InterruptedException {
         // When
-        var out = PageCommands.run("tarball.md", directory, "kcat");
+        var out = PageCommands.run(PageCommands.of("tarball.md", "users.md"), directory, "kcat");
 
         // Then
         assertTrue(Pattern.compile("authorization: +enforce").matcher(out).find(), out);

@@ -11,12 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
- * Runs the commands of a page of documentation in order, on four servers with the configuration that packages install.
- * Each server is a network namespace, and {@code ssh} runs commands there. {@code takhin.tar.gz} has the layout of the
- * real one, with a script for this build as its program.
+ * Runs the commands of guides in order, on four servers with the configuration that packages install. Each server is a
+ * network namespace, and {@code ssh} runs commands there. {@code takhin.tar.gz} has the layout of the real one, with a
+ * script for this build as its program.
  */
 final class PageCommands {
 
@@ -49,7 +48,7 @@ final class PageCommands {
           command=${command//\\/usr\\/bin\\/takhin/$server\\/takhin}
           command=${command//\\/etc\\/systemd\\/system/$server}
           command=${command// -o takhin/}
-          on $1 env SERVER=$server TAKHIN_BOOTSTRAP=unix:$server/run/admin.sock bash -c "$command"
+          on $1 env HOME=$server SERVER=$server TAKHIN_BOOTSTRAP=unix:$server/run/admin.sock bash -c "$command"
         }
         # For the commands that takhin cluster restart runs.
         { echo '#!/bin/bash'; declare -f on ssh; echo 'ssh "$@"'; } >ssh
@@ -63,12 +62,14 @@ final class PageCommands {
             "sed \"s:/etc/takhin:$SERVER/etc:; s:/srv/backup:$SERVER/../backup:\" | /usr/bin/tee \"$@\"";
 
     private static final String SYSTEMCTL = """
+        [ $1 != daemon-reload ] || exit 0
         if [ -e $SERVER/pid ]; then
           kill $(<$SERVER/pid) 2>/dev/null || true
           while [[ $(sed -n 's/^State:\\t\\(.\\).*/\\1/p' /proc/$(<$SERVER/pid)/status 2>/dev/null) == [^Z] ]]; do
             read -rt 0.1 <> <(:) || true
           done
         fi
+        [ $1 != stop ] || exit 0
         set -a
         [ ! -e $SERVER/default ] || . $SERVER/default
         sed "s:/var/lib/takhin:$SERVER/data:; s:/run/takhin:$SERVER/run:" $SERVER/etc/takhin.yaml >$SERVER/takhin.yaml
@@ -78,17 +79,24 @@ final class PageCommands {
 
     private PageCommands() {}
 
-    /** Runs the blocks marked {@code sh}, in an empty directory. Returns the output; fails if a command does. */
-    static String run(String page, Path directory, String... programs) throws IOException, InterruptedException {
+    /** The commands of these guides, which are their blocks marked {@code sh}. */
+    static String of(String... guides) throws IOException {
+        var commands = new StringBuilder();
+        for (var guide : guides) {
+            BLOCK.matcher(Files.readString(Path.of("..", "docs", "guides", guide)))
+                    .results()
+                    .forEach(block -> commands.append(block.group(1)));
+        }
+        return commands.toString();
+    }
+
+    /** Runs commands in an empty directory. Returns the output; fails if a command does. */
+    static String run(String commands, Path directory, String... programs) throws IOException, InterruptedException {
         for (var program : programs) {
             assumeTrue(Tool.isThere(program), program + " is not installed");
         }
         assumeTrue(Tool.isThere("unshare") && Tool.isThere("ip"), "unshare or ip is not installed");
         assumeTrue(new Tool("unshare", "-nm", "true").run("").code() == 0, "a network namespace needs root");
-        var commands = BLOCK.matcher(Files.readString(Path.of("..", "docs", page)))
-                .results()
-                .map(block -> block.group(1))
-                .collect(Collectors.joining());
         Hosts.program(directory, "takhin", "exec '" + String.join("' '", ProgramCommand.of(List.of())) + "' \"$@\"");
         Hosts.program(directory, "sudo", SUDO);
         Hosts.program(directory, "tee", TEE);
@@ -106,8 +114,9 @@ final class PageCommands {
         var script = Files.writeString(directory.resolve("page.sh"), SERVERS + commands);
         var result = new Tool("unshare", "-nm", "bash", "-c", "cd '" + directory + "' && exec bash " + script)
                 .home(directory)
-                .deadline(5, TimeUnit.MINUTES)
+                .deadline(9, TimeUnit.MINUTES)
                 .run("");
+        System.out.println(result.out());
         assertEquals(0, result.code(), () -> result.out() + result.err());
         return result.out();
     }

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class EarlierBuildIT {
 
-    private static final String SECTION = "Data of a build before the first release";
+    private static final String GUIDE = "docs/guides/earlier-builds.md";
     private static final Pattern QUOTED = Pattern.compile("\"(takhin [^\"]+)\"");
     private static final Pattern BLOCK = Pattern.compile("```bash\n(.*?)```", Pattern.DOTALL);
 
@@ -86,8 +85,7 @@ class EarlierBuildIT {
         var commands =
                 QUOTED.matcher(refusal).results().map(found -> found.group(1)).toList();
         assertEquals(3, commands.size(), refusal);
-        assertTrue(refusal.contains(
-                "docs/migrating.md#" + SECTION.toLowerCase(Locale.ROOT).replace(' ', '-')));
+        assertTrue(refusal.contains(GUIDE), refusal);
         var create = commands.get(0).replace("takhin", "takhin-old");
         var restore = commands.get(1);
         assertEquals(List.of(create + "\n", restore + "\n"), guide().subList(0, 2));
@@ -196,10 +194,9 @@ class EarlierBuildIT {
         return flags;
     }
 
-    /** The blocks of commands in the section of the guide. */
+    /** The blocks of commands in the guide. */
     private static List<String> guide() throws IOException {
-        var page = Files.readString(Clone.file("docs/migrating.md"));
-        return BLOCK.matcher(page.substring(page.indexOf("\n## " + SECTION + "\n")))
+        return BLOCK.matcher(Files.readString(Clone.file(GUIDE)))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -57,7 +57,7 @@ class StoredRecordsTest {
                         RecordList.parse(Files.readAllLines(release)), Format.ALL, MIGRATIONS.keySet());
 
                 // Then
-                assertEquals("", String.join("\n", problems), release + ", see docs/releasing.md");
+                assertEquals("", String.join("\n", problems), release + ", see docs/design/upgrades.md");
             }
         }
     }

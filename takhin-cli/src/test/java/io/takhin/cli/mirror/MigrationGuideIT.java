@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/migrating.md in order, against a source that requires a login. */
+/** Runs the commands of docs/guides/move-from-kafka.md in order, against a source that requires a login. */
 @Tag("soak")
 class MigrationGuideIT {
 
@@ -85,10 +85,11 @@ class MigrationGuideIT {
                     directory.resolve("takhin"),
                     "#!/bin/sh\nexec '" + String.join("' '", ProgramCommand.of(List.of())) + "' \"$@\"\n");
             Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-            var blocks = new ArrayList<>(BLOCK.matcher(Files.readString(Path.of("..", "docs", "migrating.md")))
-                    .results()
-                    .map(block -> block.group(1).replace("kafka1:9092", source.kafka(1)))
-                    .toList());
+            var blocks = new ArrayList<>(
+                    BLOCK.matcher(Files.readString(Path.of("..", "docs", "guides", "move-from-kafka.md")))
+                            .results()
+                            .map(block -> block.group(1).replace("kafka1:9092", source.kafka(1)))
+                            .toList());
             blocks.add(2, MEANWHILE);
             Files.writeString(directory.resolve("guide.sh"), BEFORE + String.join("", blocks) + AFTER);
 

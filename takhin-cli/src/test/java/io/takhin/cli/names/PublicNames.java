@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
 /** Lists all public names of this build, from the models that the program and its references are made of. */
 final class PublicNames {
 
-    static final Path METRICS = Clone.file("docs/metrics.md");
+    static final Path METRICS = Clone.file("docs/reference/metrics.md");
     static final Path CHART = Clone.file("packaging/kubernetes/takhin/values.schema.json");
 
     /** The packages of the test kit's API. Their subpackages are not part of it. */

@@ -15,11 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that all classes in ARCHITECTURE.md, CONTRIBUTING.md, docs/design.md and the READMEs of the daemon's modules
- * exist, and that the first names every package of the daemon.
+ * Checks that all classes in ARCHITECTURE.md, CONTRIBUTING.md, the design pages and the READMEs of the modules exist,
+ * and that each module of the daemon names its packages in its README.
  */
 class ArchitecturePageTest {
 
@@ -28,20 +27,27 @@ class ArchitecturePageTest {
 
     private static final Pattern CLASS = Pattern.compile("`(?:[a-z]+/)?([A-Z][a-z]+[A-Za-z]*)(?:[.(][^`]*)?`");
     private static final Pattern MEMBER = Pattern.compile("`([A-Z][a-z]+[A-Za-z]*)\\.([A-Za-z]+)[`(]");
-    private static final Set<String> OF_OTHERS = Set.of("Optional", "Thread", "RuntimeException", "Error");
-
-    private final String page;
-
-    ArchitecturePageTest() throws IOException {
-        page = Files.readString(ROOT.resolve("ARCHITECTURE.md"));
-    }
+    private static final Set<String> OF_OTHERS =
+            Set.of("Optional", "Thread", "RuntimeException", "Error", "EndTxn", "LogAppendTime");
 
     /** The README of the Raft module is left out, because it names classes of Ratis. */
-    static Stream<String> pages() {
+    static Stream<String> maps() {
         var modules = Clone.modules().stream()
-                .filter(module -> module.startsWith(Clone.file("takhin-daemon")) && !module.endsWith("raft"))
+                .filter(module -> Files.exists(module.resolve("README.md")) && !module.endsWith("raft"))
+                .filter(module -> Clone.ROOT.relativize(module).toString().startsWith("takhin-"))
                 .map(module -> Clone.ROOT.relativize(module) + "/README.md");
-        return Stream.concat(Stream.of("ARCHITECTURE.md", "CONTRIBUTING.md", "docs/design.md"), modules);
+        return Stream.concat(Stream.of("ARCHITECTURE.md", "CONTRIBUTING.md"), modules);
+    }
+
+    /** The page of the models is left out, because its names are those of the models. */
+    static Stream<String> pages() throws IOException {
+        try (var design = Files.list(Clone.file("docs/design"))) {
+            var names = design.filter(page -> !page.endsWith("models.md"))
+                    .map(page -> Clone.ROOT.relativize(page).toString())
+                    .sorted()
+                    .toList();
+            return Stream.concat(maps(), names.stream());
+        }
     }
 
     @ParameterizedTest
@@ -58,14 +64,14 @@ class ArchitecturePageTest {
         CLASS.matcher(text).results().forEach(match -> named.add(match.group(1)));
 
         // Then
-        assertFalse(named.isEmpty(), "no class was found in the page");
+        assertFalse(named.isEmpty() && !name.startsWith("docs/"), "no class was found in the page");
         named.removeAll(classes);
         named.removeAll(OF_OTHERS);
         assertEquals(Set.of(), named);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ARCHITECTURE.md", "CONTRIBUTING.md"})
+    @MethodSource("maps")
     void everyMemberThatItNamesIsInItsClass(String name) throws IOException {
         // Given
         var files = sources("src/main/java");
@@ -81,7 +87,7 @@ class ArchitecturePageTest {
         }
 
         // Then
-        assertFalse(members.isEmpty(), "no member was found in the page");
+        assertFalse(members.isEmpty() && !name.endsWith("/README.md"), "no member was found in the page");
         assertEquals(Set.of(), missing);
     }
 
@@ -99,25 +105,27 @@ class ArchitecturePageTest {
     }
 
     @Test
-    void everyPackageOfTheDaemonIsNamed() throws IOException {
+    void everyPackageOfTheDaemonIsNamedByItsModule() throws IOException {
         // Given
-        var daemon = "/src/main/java/io/takhin/daemon/";
+        var missing = new TreeSet<String>();
 
         // When
-        var missing = sources("src/main/java").stream()
-                .map(file -> file.getParent().toString())
-                .filter(directory -> directory.contains(daemon))
-                .map(directory -> Path.of(directory.substring(directory.indexOf(daemon) + daemon.length())))
-                .filter(path -> !isNamed(path))
-                .map(Path::toString)
-                .collect(Collectors.toCollection(TreeSet::new));
+        for (var module : Clone.modules()) {
+            var top = module.resolve("src/main/java/io/takhin/daemon");
+            for (var file : Clone.sources(top)) {
+                var path = top.relativize(file.getParent());
+                if (!file.getParent().equals(top) && !isNamed(path, Files.readString(module.resolve("README.md")))) {
+                    missing.add(module.getFileName() + ": " + path);
+                }
+            }
+        }
 
         // Then
         assertEquals(Set.of(), missing);
     }
 
-    /** Whether the page names a package, alone or with its parent packages. */
-    private boolean isNamed(Path path) {
+    /** Whether a page names a package, alone or with its parent packages. */
+    private static boolean isNamed(Path path, String page) {
         return page.contains("`" + path.getFileName() + "`")
                 || page.contains("`" + path.toString().replace('/', '.') + "`");
     }

@@ -17,7 +17,7 @@ final class DecisionIndex {
     private static final String INTRODUCTION = """
         # Decisions
 
-        [docs/design.md](../design.md) describes the design and its reasons. These records add details and measurements for single decisions. All of them hold as written: a record
+        [The design pages](../design/README.md) describe the design and its reasons. These records add details and measurements for single decisions. All of them hold as written: a record
         that no longer does is corrected or deleted, which explains the gaps in the numbers. This page is generated from their titles.
 
         | | decision |

@@ -397,14 +397,15 @@ class CommandLineTest {
         }
     }
 
-    @Test
-    void acceptsTheCommandsOfTheTableForUsersOfKafka() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"reference/kafka-tools.md", "guides/emergencies.md"})
+    void acceptsTheCommandsInTheTextOfAPage(String page) throws IOException {
         // Given
         var parser = new Parser(Commands.all(endpoints -> new FakeAdminClient(), () -> {}), Map.of());
-        var lines = Pattern.compile("`takhin ([^`]+)`")
-                .matcher(Files.readString(Path.of("../docs/from-kafka.md")))
+        var lines = Pattern.compile("`(?:sudo )?takhin ([^`]+)`")
+                .matcher(Files.readString(Path.of("../docs", page)))
                 .results()
-                .map(found -> found.group(1).replaceAll("\\bN\\b", "1"))
+                .map(found -> found.group(1).replaceAll("\\b(N|PARTITION|OFFSET)\\b", "1"))
                 .toList();
 
         // When, then

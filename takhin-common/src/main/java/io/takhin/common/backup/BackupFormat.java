@@ -72,7 +72,7 @@ public final class BackupFormat {
                         ErrorCode.REFUSED,
                         backup + " was written by an earlier build of takhin (format " + header.version()
                                 + "; this release reads formats from " + READABLE.oldest() + " on)")
-                .withHint("restore it with that build, and mirror the result: see docs/migrating.md");
+                .withHint("restore it with that build, and mirror the result: see docs/guides/earlier-builds.md");
     }
 
     /**

@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a limit on input from clients or other nodes: a configuration key or a constant. {@code docs/limits.md} lists
- * all of them.
+ * Marks a limit on input from clients or other nodes: a configuration key or a constant.
+ * {@code docs/reference/limits.md} lists all of them.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.FIELD})

@@ -67,7 +67,7 @@ final class Intro {
         `takhin serve --config FILE` reads YAML. All keys are optional; some defaults differ with `--dev`. Environment variables
         override the file, and flags override both. All problems are reported at once, including unknown
         keys. Durations are integers with `ms`, `s`, `m`, `h` or `d`, sizes with `B`, `KiB`, `MiB`, `GiB` or `TiB`. In variables,
-        list items are separated by commas, and a mapping is `NAME=VALUE,NAME=VALUE`. The JSON schema for editors is [takhin.schema.json](takhin.schema.json).
+        list items are separated by commas, and a mapping is `NAME=VALUE,NAME=VALUE`. The JSON schema for editors is [takhin.schema.json](../takhin.schema.json).
         """;
 
     private Intro() {}

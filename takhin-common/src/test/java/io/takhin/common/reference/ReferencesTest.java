@@ -28,12 +28,12 @@ class ReferencesTest {
 
     @Test
     void reportsTheAdminApi() throws IOException {
-        check("admin-api.md", References.adminApi());
+        check("reference/admin-api.md", References.adminApi());
     }
 
     @Test
     void reportsTheConfiguration() throws IOException {
-        check("configuration.md", ConfigReferences.reference());
+        check("reference/configuration.md", ConfigReferences.reference());
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Lets Spin check the models in {@code models}, which docs/models.md explains. */
+/** Lets Spin check the models in {@code models}, which docs/design/models.md explains. */
 @Tag("long")
 @EnabledIf(value = "isInstalled", disabledReason = "needs spin and gcc")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -103,7 +103,7 @@ class ModelsTest {
     @Test
     void everyDefectIsCheckedAndExplained() throws IOException {
         // Given
-        var page = Files.readString(Clone.file("docs/models.md"));
+        var page = Files.readString(Clone.file("docs/design/models.md"));
         var checked = defects().stream().map(Defect::name).toList();
 
         // When

@@ -120,7 +120,7 @@ public record Health(
 
     @Doc("A problem.")
     public record Reason(
-            @Doc("A code for scripts, such as node-down; docs/problems.md lists all.")
+            @Doc("A code for scripts, such as node-down; docs/reference/problems.md lists all.")
             String code,
 
             @Doc("A message.") String message,

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All kinds of problems that the health reports. docs/problems.md and the alert rules are generated from them. Their
- * codes are public API: new ones may be added, existing ones never change.
+ * All kinds of problems that the health reports. docs/reference/problems.md and the alert rules are generated from
+ * them. Their codes are public API: new ones may be added, existing ones never change.
  */
 public enum Problem {
     NODE_DOWN(

@@ -256,7 +256,7 @@ final class Alerts {
                         "10m",
                         "Memory pool {{ $labels.pool }} on {{ $labels.instance }} is exhausted: requests are refused"
                                 + " or wait.",
-                        "Give the node more heap, see docs/limits.md.",
+                        "Give the node more heap, see docs/reference/limits.md.",
                         List.of(series(Metric.POOL_REFUSALS, "pool=\"kafka-requests\"", "0+10x120"))),
                 new Alert(
                         "TakhinGarbageCollection",

@@ -18,7 +18,7 @@ class MetricsReferenceTest {
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dtakhin.references=write";
 
     /** Tests run in their module's directory. */
-    private static final Path PAGE = Clone.file("docs/metrics.md");
+    private static final Path PAGE = Clone.file("docs/reference/metrics.md");
 
     private static final String START = """
         # Metrics
@@ -32,7 +32,7 @@ class MetricsReferenceTest {
               - targets: ["db1:7070", "db2:7070", "db3:7070"]
         ```
 
-        Add `scheme: https`, the cluster's CA and a [token](security.md) once the cluster enforces permissions. Its user needs `describe` on
+        Add `scheme: https`, the cluster's CA and a [token](security.md#logins-of-commands) once the cluster enforces permissions. Its user needs `describe` on
         the cluster, on all topics and on all consumer groups: its metrics omit others. Except for `takhin_problem`, a metric describes the node that exposes it: sum counters and the topics'
         appends and reads over all nodes; take the maximum of sizes and partitions, which every replica reports.
 
@@ -57,7 +57,7 @@ class MetricsReferenceTest {
 
         // Then
         var present = Files.exists(PAGE) ? Files.readString(PAGE) : "";
-        assertEquals(page, present, () -> "docs/metrics.md is stale; regenerate it: " + COMMAND);
+        assertEquals(page, present, () -> "docs/reference/metrics.md is stale; regenerate it: " + COMMAND);
     }
 
     private static String section(Metric.Subject subject) {

@@ -18,7 +18,7 @@ class ProblemsReferenceTest {
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dtakhin.references=write";
 
     /** Tests run in their module's directory. */
-    private static final Path PAGE = Clone.file("docs/problems.md");
+    private static final Path PAGE = Clone.file("docs/reference/problems.md");
 
     private static final String START = """
         # Problems
@@ -48,7 +48,7 @@ class ProblemsReferenceTest {
 
         // Then
         var present = Files.exists(PAGE) ? Files.readString(PAGE) : "";
-        assertEquals(page, present, () -> "docs/problems.md is stale; regenerate it: " + COMMAND);
+        assertEquals(page, present, () -> "docs/reference/problems.md is stale; regenerate it: " + COMMAND);
     }
 
     private static String section(Problem.Subject subject) {

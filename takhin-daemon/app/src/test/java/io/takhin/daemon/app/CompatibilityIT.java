@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Third-party clients in separate processes, with a cluster. The build tests the oldest release of Kafka's Java client,
  * one that once had problems, and all other clients that the machine has. {@code -Dtakhin.compatibility=full} tests
  * every release, also with a single node, and {@code -Dgolden.write=true} writes the results to
- * {@code docs/compatibility.md}.
+ * {@code docs/reference/compatibility.md}.
  */
 @Tag("long")
 class CompatibilityIT {
@@ -37,7 +37,7 @@ class CompatibilityIT {
     private static final boolean FULL = "full".equals(System.getProperty("takhin.compatibility"));
     private static final long CLIENT_SECONDS = 170;
     private static final Path PROGRAMS = Path.of("src", "test", "resources", "compatibility");
-    private static final Path PAGE = Clone.file("docs/compatibility.md");
+    private static final Path PAGE = Clone.file("docs/reference/compatibility.md");
 
     /** Releases of kafka-clients, copied by the build. */
     private static final Path JARS = Path.of("target", "kafka-clients");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("soak")
 class KafkaDifferencesIT {
-    private static final Path PAGE = Clone.file("docs/divergence.md");
+    private static final Path PAGE = Clone.file("docs/reference/divergence.md");
     private static final String HEAP = "-Xmx384m";
 
     @TempDir

@@ -84,9 +84,9 @@ import org.junit.jupiter.api.io.TempDir;
 class PermissionsIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Path PAGE = Clone.file("docs/permissions.md");
+    private static final Path PAGE = Clone.file("docs/reference/permissions.md");
     private static final String REGENERATE =
-            "docs/permissions.md is stale; if the change is intended, regenerate it with"
+            "docs/reference/permissions.md is stale; if the change is intended, regenerate it with"
                     + " -Dit.test=PermissionsIT -Dgolden.write=true";
 
     /** Named by requests, as a topic and as a consumer group. */
@@ -408,7 +408,7 @@ class PermissionsIT {
         return """
             # Permissions
 
-            What each request needs once the cluster [enforces permissions](security.md). A test measures this on a running node and writes this page:
+            What each request needs once the cluster [enforces permissions](../guides/secure.md). A test measures this on a running node and writes this page:
             `mvn verify -pl takhin-daemon/app -am -Dit.test=PermissionsIT -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Dgolden.write=true`
 
             - A request without a permission in the second column is refused. For several resources in one request, Kafka APIs refuse only those without permission.

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The web UI of a node that needs a login, behind nginx with the examples of docs/operations.md. */
+/** The web UI of a node that needs a login, behind nginx with the examples of docs/guides/web-ui.md. */
 @EnabledIf(
         value = "isInstalled",
         disabledReason = "A program is not installed: apt-get install chromium nginx-light openssl")
@@ -53,7 +53,7 @@ class WebUiProxyIT {
 
     /** The first group of the first match in the page. */
     private static String documented(String regex) throws IOException {
-        var found = Pattern.compile(regex).matcher(Files.readString(Clone.file("docs/operations.md")));
+        var found = Pattern.compile(regex).matcher(Files.readString(Clone.file("docs/guides/web-ui.md")));
         assertTrue(found.find(), regex);
         return found.group(1);
     }

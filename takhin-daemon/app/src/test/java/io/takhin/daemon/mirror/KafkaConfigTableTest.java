@@ -73,7 +73,7 @@ class KafkaConfigTableTest {
         // Given
         var compared = EnumSet.range(KafkaConfigTable.Rule.AT_LEAST, KafkaConfigTable.Rule.ENABLED);
         var here = here();
-        var keys = Files.readAllLines(Clone.file("docs/configuration.md"));
+        var keys = Files.readAllLines(Clone.file("docs/reference/configuration.md"));
 
         // When
         var incomplete = names().filter(name -> KafkaConfigTable.ofBroker(name)

@@ -36,7 +36,7 @@ class LimitsReferenceTest {
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dtakhin.references=write";
 
     /** Tests run in their module's directory. */
-    private static final Path PAGE = Clone.file("docs/limits.md");
+    private static final Path PAGE = Clone.file("docs/reference/limits.md");
 
     private static final Path ORDINARY_USE = Path.of("src", "test", "resources", "ordinary-use.txt");
 
@@ -132,7 +132,7 @@ class LimitsReferenceTest {
 
         // Then
         var present = Files.exists(PAGE) ? Files.readString(PAGE) : "";
-        assertEquals(page, present, () -> "docs/limits.md is stale; regenerate it: " + COMMAND);
+        assertEquals(page, present, () -> "docs/reference/limits.md is stale; regenerate it: " + COMMAND);
     }
 
     @Test

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the number of nodes. {@code -Dtakhin.kinds} is a list of {@link Faults.Kind}, or {@code all}.
  * {@code -Dtakhin.requestTimeout} is the request.timeout.ms of the last producer. With {@code -Dtakhin.large=true},
  * records have 20 KiB. {@code -Dtakhin.duration} continues the faults for that time, and {@code -Dtakhin.linger} is the
- * linger.ms of the producers, of which a higher one needs less CPU time. Writes the table for docs/reliability.md to
+ * linger.ms of the producers, of which a higher one needs less CPU time. Writes the table for bench/README.md to
  * target/faults.md.
  */
 @ExtendWith(OneAtATime.class)
@@ -333,8 +333,8 @@ class ClusterFaultsIT {
     }
 
     /**
-     * The rows of the table in docs/reliability.md: kind of fault, how often, longest wait as median and maximum, and
-     * the maximum of the last producer.
+     * The rows of the table in bench/README.md: kind of fault, how often, longest wait as median and maximum, and the
+     * maximum of the last producer.
      */
     private static String table(Map<String, List<Long>> othersPausesMs, Map<String, List<Long>> lastPausesMs) {
         var rows = new StringBuilder();

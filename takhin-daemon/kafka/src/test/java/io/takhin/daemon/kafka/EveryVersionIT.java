@@ -140,7 +140,7 @@ public class EveryVersionIT {
     @Test
     void documentsExactlyTheApisThatItDoesNotServe() throws Exception {
         // Given: the listener answers the requests of a login itself
-        var page = Files.readString(Clone.file("docs/divergence.md"));
+        var page = Files.readString(Clone.file("docs/reference/divergence.md"));
         var section =
                 page.substring(page.indexOf("## APIs that are not served")).split("\n## ", 2)[0];
         var listed = section.lines()

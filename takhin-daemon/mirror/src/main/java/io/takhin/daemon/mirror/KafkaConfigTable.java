@@ -46,7 +46,7 @@ final class KafkaConfigTable {
      */
     record Row(Rule rule, Pattern names, String advice) {}
 
-    private static final String LOGINS = "set up the same logins and names of users here, see docs/security.md";
+    private static final String LOGINS = "set up the same logins and names of users here, see docs/guides/users.md";
 
     private static final List<Row> TOPIC = List.of(
             row(Rule.ALWAYS, """
@@ -106,7 +106,7 @@ final class KafkaConfigTable {
             row(
                     Rule.IF_CHANGED,
                     "sasl.oauthbearer.(expected.*|jwks.endpoint.url|sub.claim.name)",
-                    "see docs/oidc.md; such users are User:oidc:NAME here, so they need other ACLs"),
+                    "see docs/guides/oidc.md; such users are User:oidc:NAME here, so they need other ACLs"),
             row(Rule.IF_CHANGED, """
                 authorizer.class.name principal.builder.class sasl.enabled.mechanisms sasl.server.max.receive.size
                 sasl.server.callback.handler.class ssl.client.auth ssl.principal.mapping.rules

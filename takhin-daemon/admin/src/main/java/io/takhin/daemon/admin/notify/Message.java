@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A notification. The record is the body in the format JSON; docs/notifications.md describes it. */
+/** A notification. The record is the body in the format JSON; docs/reference/webhooks.md describes it. */
 @Doc("A notification.")
 public record Message(
         @Doc("Why it was sent.") Event event,
@@ -44,7 +44,7 @@ public record Message(
     public record Item(
             @Doc("The same at its beginning and its end.") String key,
 
-            @Doc("A code of docs/problems.md, or consumer-lag.")
+            @Doc("A code of docs/reference/problems.md, or consumer-lag.")
             String code,
 
             @Doc("error or warning; absent at the end.") @Nullable

@@ -1,4 +1,4 @@
-/** Calls of the admin RPC, described in docs/admin-api.md. */
+/** Calls of the admin RPC, described in docs/reference/admin-api.md. */
 
 const TIMEOUT_MS = 10_000;
 

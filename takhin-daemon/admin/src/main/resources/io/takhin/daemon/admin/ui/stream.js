@@ -1,4 +1,4 @@
-/** The consume stream of the admin RPC, with a search. Its frames are described in docs/admin-api.md. */
+/** The consume stream of the admin RPC, with a search. Its frames are described in docs/reference/admin-api.md. */
 import { CallError, lost, open } from './api.js';
 
 /** The node sends something at least every 5 s, unless it waits for other searches. */

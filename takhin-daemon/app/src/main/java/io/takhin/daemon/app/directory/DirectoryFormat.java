@@ -26,7 +26,7 @@ public final class DirectoryFormat {
     /** The versions that this build reads, beginning with that of the first release. */
     private static final FormatRange READABLE = new FormatRange(13, VERSION);
 
-    private static final String GUIDE = "docs/migrating.md#data-of-a-build-before-the-first-release";
+    private static final String GUIDE = "docs/guides/earlier-builds.md";
 
     private static final String BY_MIRROR =
             "start a new cluster with this release and run \"takhin mirror create old --from HOST:PORT\"";

@@ -5,7 +5,8 @@ import io.takhin.daemon.core.replica.LogClaims.Claim;
 import io.takhin.daemon.core.replica.LogOwner.State;
 
 /**
- * What happens to the log of a replica. {@link #of} is the only place that decides it; docs/design.md has its table.
+ * What happens to the log of a replica. {@link #of} is the only place that decides it; docs/design/partition-logs.md
+ * has its table.
  *
  * @param finding the row of the table, which determines the {@link Action}
  * @param owner the owner that the manifest names afterwards. A cut and a new owner must be stored by one commit

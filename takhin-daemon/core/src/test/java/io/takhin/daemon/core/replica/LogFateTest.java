@@ -236,7 +236,7 @@ class LogFateTest {
 
         // When
         var listed = Pattern.compile("(?m)^\\| `([A-Z_]+)` \\|.*\\| \\*\\*(\\w+)\\*\\*")
-                .matcher(Files.readString(Path.of("../../docs/design.md")))
+                .matcher(Files.readString(Path.of("../../docs/design/partition-logs.md")))
                 .results()
                 .map(row -> row.group(1) + " " + row.group(2))
                 .toList();

@@ -85,7 +85,7 @@ class ProducerExpiryTest {
         return StoredForms.reloaded(image);
     }
 
-    /** The figures of docs/limits.md. All partitions share one table here, but each of them counts. */
+    /** The figures of docs/reference/limits.md. All partitions share one table here, but each of them counts. */
     @ParameterizedTest
     @CsvSource({"128, 1, 25000", "128, 16, 7000", "384, 1, 75000", "384, 16, 21000"})
     void shortLivedProducersAreNeverDelayedAtTheDocumentedRate(long heapMib, int batches, int perMinute) {

@@ -200,7 +200,7 @@ class LostEntriesTest {
                 .isPresent());
     }
 
-    /** Pins a limit that the fault model in docs/reliability.md states. */
+    /** Pins a limit that docs/design/fault-model.md states. */
     @Test
     void anOlderFileWithoutTheMarkIsReportedButHidesTheLoss() throws IOException {
         // Given
