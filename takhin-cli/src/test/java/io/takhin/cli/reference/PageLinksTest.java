@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.testing.Clone;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,15 +16,22 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that links between the pages of the repository lead to a file and, if they name one, to a heading. */
+/**
+ * Checks that links between the pages of the repository, and the addresses of pages in sources, lead to a file and, if
+ * they name one, to a heading.
+ */
 class PageLinksTest {
 
     /** Tests run in their module's directory. */
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#\\s]*)(?:#([^)\\s]*))?\\)");
+    private static final Pattern ADDRESS = Pattern.compile("\\b(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
     private static final Pattern CODE_BLOCK = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern CODE = Pattern.compile("`[^`\n]*`");
@@ -42,8 +50,7 @@ class PageLinksTest {
                 var target = link.group(1).isEmpty()
                         ? page
                         : page.resolveSibling(link.group(1)).normalize();
-                if (!Files.exists(target)
-                        || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
+                if (!exists(target, link.group(2))) {
                     broken.add(ROOT.relativize(page) + ": " + link.group());
                 }
             }
@@ -54,9 +61,71 @@ class PageLinksTest {
         assertEquals(Set.of(), broken);
     }
 
+    @Test
+    void everyAddressInASourceLeadsToAFileAndAHeading() throws IOException {
+        // Given
+        var broken = new TreeSet<String>();
+        int addresses = 0;
+
+        // When
+        for (var source : sources()) {
+            var text = Files.readString(source, StandardCharsets.ISO_8859_1).replace("\\-", "-");
+            for (var address : ADDRESS.matcher(text).results().toList()) {
+                addresses++;
+                if (!exists(ROOT.resolve(address.group(1)), address.group(2))) {
+                    broken.add(ROOT.relativize(source) + ": " + address.group());
+                }
+            }
+        }
+
+        // Then
+        assertTrue(addresses > 0, "no address was found");
+        assertEquals(Set.of(), broken);
+    }
+
+    /** Installed programs print these addresses in messages, man pages, alert rules and deployment files. */
+    @ParameterizedTest
+    @CsvSource({
+        "docs/admin-api.md, reference/admin-api.md",
+        "docs/configuration.md, reference/configuration.md",
+        "docs/limits.md, reference/limits.md",
+        "docs/migrating.md#data-of-a-build-before-the-first-release, guides/earlier-builds.md",
+        "docs/oidc.md, guides/oidc.md",
+        "docs/problems.md, reference/problems.md",
+        "docs/security.md, guides/secure.md",
+        "docs/security.md, guides/users.md"
+    })
+    void anAddressOfAnEarlierVersionLeadsToItsText(String address, String successor) throws IOException {
+        // Given
+        var parts = address.split("#", 2);
+        var page = ROOT.resolve(parts[0]);
+
+        // When, then
+        assertTrue(exists(page, parts.length > 1 ? parts[1] : null), address);
+        assertTrue(text(page).contains("](" + successor + ")"), () -> address + " does not link to " + successor);
+    }
+
+    private static boolean exists(Path page, @Nullable String anchor) throws IOException {
+        return Files.exists(page) && (anchor == null || anchors(page).contains(anchor));
+    }
+
+    /** The files of the program and of its packages. */
+    private static List<Path> sources() throws IOException {
+        var directories = Stream.concat(
+                Stream.of("man", "models", "packaging").map(ROOT::resolve),
+                Clone.modules().stream().map(module -> module.resolve("src/main")));
+        var sources = new ArrayList<Path>();
+        for (var directory : directories.filter(Files::isDirectory).toList()) {
+            try (var files = Files.walk(directory)) {
+                files.filter(Files::isRegularFile).forEach(sources::add);
+            }
+        }
+        return sources;
+    }
+
     private static List<Path> pages() throws IOException {
         var pages = new ArrayList<Path>();
-        for (var directory : List.of("docs", "bench", "takhin-daemon/raft/upstream")) {
+        for (var directory : List.of("docs", "bench", "examples/spring-boot", "takhin-daemon/raft/upstream")) {
             try (var files = Files.walk(ROOT.resolve(directory))) {
                 files.filter(PageLinksTest::isPage).forEach(pages::add);
             }
