@@ -15,6 +15,8 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-java@v5
         with: {distribution: temurin, java-version: 25, check-latest: true}
+      - uses: actions/setup-node@v5
+        with: {node-version: 26}
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global safe.directory "$PWD" && .ci/run soak 4h
       - if: failure()
