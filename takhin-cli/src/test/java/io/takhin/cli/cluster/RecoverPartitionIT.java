@@ -93,6 +93,7 @@ class RecoverPartitionIT {
     }
 
     @Test
+    @Tag("soak")
     void noNodeReportsALeaderForAPartitionWhoseOnlyReplicaIsOffline() throws IOException {
         // Given
         daemons.startVoters(directory, 1, 2);
@@ -134,6 +135,7 @@ class RecoverPartitionIT {
     }
 
     @Test
+    @Tag("soak")
     void recoversTheOnlyReplicaOfACluster() throws IOException {
         // Given
         daemons.startVoters(directory, 1);
@@ -158,6 +160,7 @@ class RecoverPartitionIT {
     }
 
     @Test
+    @Tag("soak")
     void plansAndRecoversManyDamagedPartitionsTogether() throws IOException {
         // Given: one after another, each would wait two seconds for the node's next round of repairs
         int count = Integer.getInteger("takhin.partitions", 120);
@@ -193,6 +196,7 @@ class RecoverPartitionIT {
     }
 
     @Test
+    @Tag("soak")
     void theLastNodeIsRepairedBeforeTheOtherOneIsRemoved() throws IOException {
         // Given
         daemons.environment(Map.of("TAKHIN_STORAGE_SCRUB_RATE", "0B"));
@@ -209,6 +213,7 @@ class RecoverPartitionIT {
     }
 
     @Test
+    @Tag("soak")
     void noNodeIsRemovedWhileTheLastOneCannotBeRepaired() throws IOException {
         // Given
         daemons.environment(Map.of("TAKHIN_STORAGE_SCRUB_RATE", "0B"));
@@ -227,6 +232,7 @@ class RecoverPartitionIT {
     }
 
     @Test
+    @Tag("soak")
     void recoversTheLogOfAStandaloneNodeAfterItsConversion() throws IOException {
         // Given
         var data = directory.resolve("node-1");

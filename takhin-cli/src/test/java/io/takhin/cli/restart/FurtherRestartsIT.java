@@ -1,11 +1,11 @@
 package io.takhin.cli.restart;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliNodes;
 import io.takhin.daemon.harness.NodeSupervisor;
-import io.takhin.daemon.harness.ProcessCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -30,9 +30,32 @@ class FurtherRestartsIT {
     }
 
     @Test
+    void reportsACommandThatRestartsAnotherNode() throws Exception {
+        // Given
+        try (var cluster = ClusterRestartIT.newCluster();
+                var supervisor = new NodeSupervisor(cluster, (id, _) -> {
+                    cluster.start(id);
+                    return 0;
+                })) {
+            cluster.startVoters(directory, 1, 2, 3);
+            var cli = CliNodes.root(cluster.data(1));
+            assertEquals(ExitCode.OK, cli.run("leader", "transfer", "1", "--timeout", "2m"), cli::err);
+
+            // When
+            var result = ClusterRestartIT.restart(
+                    directory, cluster, "--run", supervisor.command("3", "{id}"), "--timeout", "30s");
+
+            // Then
+            assertEquals(ExitCode.PARTIAL.code(), result.code(), result::err);
+            assertEquals(List.of("3 2"), supervisor.requests());
+            assertTrue(result.err().contains("node 3 has restarted out of turn"), result::err);
+        }
+    }
+
+    @Test
     void takesBackTheOnlyNodeThatItCanReachInASecuredCluster() throws Exception {
         // Given
-        try (var cluster = new ProcessCluster(ClusterRestartIT.SETUP);
+        try (var cluster = ClusterRestartIT.newCluster();
                 var supervisor = new NodeSupervisor(cluster, (id, program) -> {
                     if (id == 1 && program.equals("new")) {
                         return 1;

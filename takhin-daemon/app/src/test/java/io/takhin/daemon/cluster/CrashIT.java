@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes in separate processes are killed and paused at random while each of them produces. The faults depend on a
  * seed; {@code -Dtakhin.seed} and {@code -Dtakhin.faults} change the seed and the number of faults.
  */
-@Tag("long")
+@Tag("soak")
 class CrashIT {
 
     private static final long SEED = Long.getLong("takhin.seed", 42);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both sides of a connection between peers; the test controls the other side. */
@@ -195,18 +196,19 @@ class PeerConnectionTest {
         assertEquals("a frame of an unknown kind: 77", refusalOf(0, (byte) 77));
     }
 
-    @Test
-    void refusesANodeOfAnEarlierBuild() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"2, an earlier build", "99, a newer release"})
+    void refusesANodeOfAnotherProtocol(int protocol, String kind) throws IOException {
         try (var earlier = SocketChannel.open(listener.getLocalAddress())) {
             // Given
-            earlier.write(ByteBuffer.allocate(Long.BYTES).putLong(0, 0x7461_6B68_696E_0002L));
+            earlier.write(ByteBuffer.allocate(Long.BYTES).putLong(0, 0x7461_6B68_696E_0000L + protocol));
             var accepted = listener.accept();
 
             // When
             var refused = assertThrows(PeerProtocolException.class, () -> PeerChannel.accept(accepted, watch));
 
             // Then
-            assertTrue(refused.toString().contains("an earlier build of takhin (protocol 2,"), refused::toString);
+            assertTrue(refused.toString().contains(kind + " of takhin (protocol " + protocol + ","), refused::toString);
             assertFalse(accepted.isOpen());
         }
     }
