@@ -51,22 +51,24 @@
     <test.jvm>"@${root.dir}/packaging/jvm/access.jvm" "-Djava.io.tmpdir=${test.tmpdir}" -Xmx1g -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -XX:ReservedCodeCacheSize=240m</test.jvm>
 
     <version.archunit>1.5.1</version.archunit>
-    <!-- 1.12.2 fails to read an array whose items are promoted to a wider type, which CompatibilityOracleTest finds. -->
+    <!-- Not the newest: 1.12.2 fails to read an array whose items are promoted to a wider type, which CompatibilityOracleTest finds. -->
     <version.avro>1.12.1</version.avro>
-    <version.awssdk>2.59.7</version.awssdk>
-    <version.axe>4.10.1</version.axe>
-    <version.chronicle-map>2026.1</version.chronicle-map>
-    <version.error-prone>2.52.0</version.error-prone>
+    <version.awssdk>2.61.10</version.awssdk>
+    <version.axe>4.14.1</version.axe>
+    <version.chronicle-map>2026.3</version.chronicle-map>
+    <version.error-prone>2.54.0</version.error-prone>
     <!-- The one that kafka-coordinator-common was built with. -->
     <version.hdrhistogram>2.2.2</version.hdrhistogram>
-    <version.jackson>2.23.1</version.jackson>
+    <version.jackson>3.3.1</version.jackson>
+    <!-- For Avro and Kafka, which are built with Jackson 2. takhin's own code must not use it. -->
+    <version.jackson2>2.23.1</version.jackson2>
     <version.jline>4.7.1</version.jline>
     <version.jmh>1.37</version.jmh>
     <!-- The JOSE library that Kafka uses: 300 KB, and no dependency but SLF4J. -->
     <version.jose4j>0.9.7</version.jose4j>
-    <!-- The newest release for Jackson 2. -->
-    <version.json-schema>2.0.8</version.json-schema>
+    <version.json-schema>3.0.9</version.json-schema>
     <version.jspecify>1.0.1</version.jspecify>
+    <!-- Not the newest: takhin's design names JUnit 5, and this is its newest release. -->
     <version.junit>5.14.4</version.junit>
     <!-- Exactly this one: takhin compiles against Kafka's internals, and nearly every minor release changes some. -->
     <version.kafka>4.4.0</version.kafka>
@@ -79,8 +81,8 @@
     <version.logback>1.6.10</version.logback>
     <!-- The one that kafka-server-common was built with. -->
     <version.metrics>2.2.0</version.metrics>
-    <version.nullaway>0.14.3</version.nullaway>
-    <!-- The one that kafka-server-common was built with. -->
+    <version.nullaway>0.14.4</version.nullaway>
+    <!-- Not the newest: the one that kafka-server-common was built with. -->
     <version.pcollections>4.0.2</version.pcollections>
     <version.picocli>4.7.7</version.picocli>
     <version.gson>2.15.0</version.gson>
@@ -88,10 +90,11 @@
     <version.protobuf>4.37.1</version.protobuf>
     <!-- Has the files below google/type, which Protobuf schemas import without a reference. -->
     <version.protobuf-common>2.85.0</version.protobuf-common>
-    <version.ratis>3.3.0</version.ratis>
+    <version.ratis>3.3.1</version.ratis>
     <!-- The one that kafka-group-coordinator was built with. -->
     <version.re2j>1.9</version.re2j>
     <version.slf4j>2.0.20</version.slf4j>
+    <version.snakeyaml-engine>3.2</version.snakeyaml-engine>
     <version.snappy>1.1.10.13</version.snappy>
     <version.system-stubs>2.1.8</version.system-stubs>
     <version.testcontainers>2.0.5</version.testcontainers>
@@ -236,9 +239,16 @@
       </dependency>
 
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${version.jackson}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${version.jackson2}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -447,8 +457,7 @@
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>connect-file</artifactId>
-        <!-- Two example connectors, which need only the public API of Connect. -->
-        <version>4.3.1</version>
+        <version>${version.kafka}</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -470,7 +479,7 @@
       <dependency>
         <groupId>com.fasterxml.jackson.module</groupId>
         <artifactId>jackson-module-blackbird</artifactId>
-        <version>${version.jackson}</version>
+        <version>${version.jackson2}</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -560,6 +569,27 @@
         <version>${version.jmh}</version>
       </dependency>
 
+      <!-- Chronicle Map names releases of these four that are not in Maven Central. These are the newest that are. -->
+      <dependency>
+        <groupId>net.openhft</groupId>
+        <artifactId>chronicle-algorithms</artifactId>
+        <version>2026.2</version>
+      </dependency>
+      <dependency>
+        <groupId>net.openhft</groupId>
+        <artifactId>chronicle-values</artifactId>
+        <version>2026.2</version>
+      </dependency>
+      <dependency>
+        <groupId>net.openhft</groupId>
+        <artifactId>chronicle-wire</artifactId>
+        <version>2026.7</version>
+      </dependency>
+      <dependency>
+        <groupId>net.openhft</groupId>
+        <artifactId>compiler</artifactId>
+        <version>2026.2</version>
+      </dependency>
       <dependency>
         <groupId>net.openhft</groupId>
         <artifactId>chronicle-map</artifactId>
@@ -663,7 +693,7 @@
       <dependency>
         <groupId>io.opentelemetry.proto</groupId>
         <artifactId>opentelemetry-proto</artifactId>
-        <version>1.11.0-alpha</version>
+        <version>1.12.0-alpha</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -706,6 +736,11 @@
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>${version.json-schema}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${version.snakeyaml-engine}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -1123,7 +1158,14 @@
                       <message>takhin needs a JDK 25. ./mvnw finds one, or says how to install it.</message>
                     </requireJavaVersion>
                     <banDuplicatePomDependencyVersions/>
-                    <requireUpperBoundDeps/>
+                    <requireUpperBoundDeps>
+                      <excludes>
+                        <exclude>net.openhft:chronicle-algorithms</exclude>
+                        <exclude>net.openhft:chronicle-values</exclude>
+                        <exclude>net.openhft:chronicle-wire</exclude>
+                        <exclude>net.openhft:compiler</exclude>
+                      </excludes>
+                    </requireUpperBoundDeps>
                     <bannedDependencies>
                       <excludes>
                         <!-- Their classes are in takhin-raft, with patches. -->

@@ -1,5 +1,3 @@
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
@@ -7,6 +5,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Compares the components of an SBOM (CycloneDX) with the known vulnerabilities in {@code gaps.txt}. Exits with 1 if a
@@ -19,7 +19,7 @@ final class Gaps {
     private Gaps() {}
 
     public static void main(String[] words) throws IOException {
-        var shipped = shipped(new ObjectMapper().readTree(Path.of(words[0]).toFile()));
+        var shipped = shipped(new JsonMapper().readTree(Path.of(words[0]).toFile()));
         var gaps = Files.readAllLines(Path.of(words[1])).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> line.split("\\s+", 3))
@@ -54,9 +54,9 @@ final class Gaps {
     private static void addComponents(JsonNode parent, Map<String, List<String>> shipped) {
         for (var component : parent.path("components")) {
             shipped.merge(
-                    component.path("group").asText() + ":"
-                            + component.get("name").asText(),
-                    List.of(component.get("version").asText()),
+                    component.path("group").asString() + ":"
+                            + component.get("name").asString(),
+                    List.of(component.get("version").asString()),
                     (some, more) -> java.util.stream.Stream.of(some, more)
                             .flatMap(List::stream)
                             .toList());

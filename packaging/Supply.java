@@ -1,7 +1,3 @@
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,6 +17,10 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Describes the components of an installation: {@code legal/sbom.cdx.json} (CycloneDX), {@code legal/THIRD-PARTY.txt},
@@ -31,7 +31,8 @@ import java.util.stream.StreamSupport;
  */
 final class Supply {
 
-    private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+    private static final JsonMapper JSON =
+            JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
     /** Licences that are missing or ambiguous in poms, according to the projects themselves. */
     private static final Map<String, String> LICENCES = Map.of(
@@ -65,7 +66,8 @@ final class Supply {
 
     private void run(Path mavens, String version, Instant time) throws IOException {
         try (var files = Files.list(app.resolve("lib"))) {
-            files.filter(Files::isRegularFile).forEach(jar -> jars.put(jar.getFileName().toString(), jar));
+            files.filter(Files::isRegularFile)
+                    .forEach(jar -> jars.put(jar.getFileName().toString(), jar));
         }
         var bom = (ObjectNode) JSON.readTree(mavens.toFile());
         ((ObjectNode) bom.get("metadata")).put("timestamp", time.toString());
@@ -78,7 +80,7 @@ final class Supply {
         for (int i = components.size() - 1; i >= 0; i--) {
             var component = (ObjectNode) components.get(i);
             if (!addJar(component)) {
-                unshipped.add(component.get("bom-ref").asText());
+                unshipped.add(component.get("bom-ref").asString());
                 components.remove(i);
             }
         }
@@ -98,10 +100,10 @@ final class Supply {
 
     private static void remove(Set<String> refs, ArrayNode dependencies) {
         for (int i = dependencies.size() - 1; i >= 0; i--) {
-            if (refs.contains(dependencies.get(i).get("ref").asText())) {
+            if (refs.contains(dependencies.get(i).get("ref").asString())) {
                 dependencies.remove(i);
             } else if (dependencies.get(i).get("dependsOn") instanceof ArrayNode targets) {
-                targets.removeIf(target -> refs.contains(target.asText()));
+                targets.removeIf(target -> refs.contains(target.asString()));
             }
         }
     }
@@ -110,9 +112,9 @@ final class Supply {
      * False for a component that isn't shipped: Maven also lists annotation libraries that other components declare.
      */
     private boolean addJar(ObjectNode component) {
-        var name = component.get("name").asText();
-        var version = component.get("version").asText();
-        var purl = component.get("purl").asText();
+        var name = component.get("name").asString();
+        var version = component.get("version").asString();
+        var purl = component.get("purl").asString();
         var classifier = purl.contains("classifier=") ? "-" + purl.replaceFirst(".*classifier=([^&]*).*", "$1") : "";
         var file = name + "-" + version + classifier + ".jar";
         var jar = jars.remove(file);
@@ -162,7 +164,11 @@ final class Supply {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        copyLegalFiles(jar, component.get("name").asText());
+        // With the version, because two major releases of Jackson are shipped.
+        copyLegalFiles(
+                jar,
+                component.get("name").asString() + "-"
+                        + component.get("version").asString());
     }
 
     /** Hashes of the shipped file, because picocli is compiled by this build. */
@@ -184,11 +190,11 @@ final class Supply {
     private static String licenceOf(ObjectNode component) {
         var names = StreamSupport.stream(component.path("licenses").spliterator(), false)
                 .map(entry -> entry.has("expression")
-                        ? entry.get("expression").asText()
+                        ? entry.get("expression").asString()
                         : entry.at("/license/id")
-                                .asText(entry.at("/license/name").asText()))
+                                .asString(entry.at("/license/name").asString()))
                 .collect(Collectors.joining(" or "));
-        var name = component.get("name").asText();
+        var name = component.get("name").asString();
         var licence = LICENCES.getOrDefault(name, names);
         if (licence.isBlank()) {
             throw new IllegalStateException(

@@ -21,7 +21,7 @@
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-slf4j-impl</artifactId>
-      <version>2.25.4</version>
+      <version>2.26.1</version>
     </dependency>
   </dependencies>
   <profiles>
@@ -49,6 +49,7 @@
         <dependency>
           <groupId>org.junit.jupiter</groupId>
           <artifactId>junit-jupiter-api</artifactId>
+          <!-- Not the newest: the one that Kafka's test kit was built with. -->
           <version>5.14.4</version>
         </dependency>
         <dependency>

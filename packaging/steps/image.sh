@@ -32,7 +32,7 @@ list_files() {
   (
     cd "$app"
     shopt -s nullglob
-    for jar in lib/{takhin-cli,takhin-common,picocli,jackson-core,jackson-dataformat-yaml,snakeyaml}-[0-9]*.jar lib/takhin-*.jar lib/*.jar runtime/lib/modules; do
+    for jar in lib/{takhin-cli,takhin-common,picocli}-[0-9]*.jar lib/jackson-{core,dataformat-yaml}-3*.jar lib/snakeyaml-engine-*.jar lib/takhin-*.jar lib/*.jar runtime/lib/modules; do
       [[ $listed == *" $jar "* ]] || stat -c '%s %Y %n' "$jar"
       listed+="$jar "
     done

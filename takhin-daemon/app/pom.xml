@@ -57,7 +57,7 @@
       <artifactId>takhin-registry</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
@@ -241,6 +241,7 @@
                 <artifactItem>
                   <groupId>org.scala-lang</groupId>
                   <artifactId>scala-library</artifactId>
+                  <!-- Not the newest: the one that Kafka was built with. -->
                   <version>2.13.18</version>
                 </artifactItem>
                 <artifactItem>
@@ -251,32 +252,34 @@
                 <artifactItem>
                   <groupId>com.typesafe.scala-logging</groupId>
                   <artifactId>scala-logging_2.13</artifactId>
+                  <!-- Not the newest: the one that Kafka was built with. -->
                   <version>3.9.6</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>net.sourceforge.argparse4j</groupId>
                   <artifactId>argparse4j</artifactId>
+                  <!-- Not the newest: the one that Kafka was built with. -->
                   <version>0.7.0</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>commons-validator</groupId>
                   <artifactId>commons-validator</artifactId>
-                  <version>1.10.1</version>
+                  <version>1.11.0</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.logging.log4j</groupId>
                   <artifactId>log4j-api</artifactId>
-                  <version>2.25.4</version>
+                  <version>2.26.1</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.logging.log4j</groupId>
                   <artifactId>log4j-core</artifactId>
-                  <version>2.25.4</version>
+                  <version>2.26.1</version>
                 </artifactItem>
               </artifactItems>
             </configuration>
           </execution>
-          <!-- Old releases of Kafka's Java client, which CompatibilityIT runs. -->
+          <!-- Not the newest: CompatibilityIT runs these old releases of Kafka's Java client. -->
           <execution>
             <id>old Kafka clients</id>
             <phase>pre-integration-test</phase>
@@ -348,6 +351,7 @@
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
+              <!-- Not the newest: CompatibilityIT runs each minor release. -->
               <execution>
                 <id>all Kafka clients</id>
                 <phase>pre-integration-test</phase>

@@ -55,7 +55,8 @@
                     <artifactItem>
                       <groupId>org.gaul</groupId>
                       <artifactId>s3proxy</artifactId>
-                      <version>3.0.0</version>
+                      <!-- Not the newest: later releases are not published as one jar with their dependencies. -->
+                      <version>4.1.0</version>
                       <classifier>jar-with-dependencies</classifier>
                       <destFileName>s3proxy.jar</destFileName>
                     </artifactItem>

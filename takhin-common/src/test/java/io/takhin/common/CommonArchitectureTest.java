@@ -23,7 +23,8 @@ class CommonArchitectureTest {
                     "javax.net..",
                     "javax.crypto..",
                     "org.jspecify..",
-                    "com.fasterxml.jackson..",
+                    "tools.jackson..",
+                    "org.snakeyaml..",
                     "io.takhin.common..");
 
     @ArchTest
@@ -32,7 +33,6 @@ class CommonArchitectureTest {
             .resideOutsideOfPackage("io.takhin.common.config..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "com.fasterxml.jackson.databind..", "com.fasterxml.jackson.dataformat..", "org.yaml.snakeyaml..")
+            .resideInAnyPackage("tools.jackson.databind..", "tools.jackson.dataformat..", "org.snakeyaml..")
             .because("databind costs a client command 35 ms at each start");
 }

@@ -1,14 +1,11 @@
 package io.takhin.cli.output;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import io.takhin.common.json.Json;
 import io.takhin.common.json.RecordJson;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLWriteFeature;
 
 /** Formats records as JSON and YAML in UTF-8. Separate from the text output, which must not load Jackson. */
 public final class Documents {
@@ -16,18 +13,18 @@ public final class Documents {
     private Documents() {}
 
     /** A record as one line of JSON, without a line end. */
-    public static byte[] line(Record item) throws IOException {
+    public static byte[] line(Record item) {
         var bytes = new ByteArrayOutputStream();
-        try (var generator = RecordJson.factory().createGenerator(bytes)) {
+        try (var generator = Json.generator(bytes)) {
             RecordJson.write(new Versioned(generator, item), item);
         }
         return bytes.toByteArray();
     }
 
     /** A record as {@code -o json} prints it. */
-    public static byte[] json(Record reply) throws IOException {
+    public static byte[] json(Record reply) {
         var bytes = new ByteArrayOutputStream();
-        try (var generator = pretty(RecordJson.factory().createGenerator(bytes))) {
+        try (var generator = Json.indenting(bytes)) {
             RecordJson.write(new Versioned(generator, reply), reply);
         }
         bytes.write('\n');
@@ -35,10 +32,10 @@ public final class Documents {
     }
 
     /** A record as {@code -o yaml} prints it. */
-    public static byte[] yaml(Record reply) throws IOException {
+    public static byte[] yaml(Record reply) {
         var factory = yamlFactory();
         var bytes = new ByteArrayOutputStream();
-        try (var generator = factory.createGenerator(bytes)) {
+        try (var generator = factory.createGenerator(ObjectWriteContext.empty(), bytes)) {
             RecordJson.write(new Versioned(generator, reply), reply);
         }
         return bytes.toByteArray();
@@ -47,22 +44,11 @@ public final class Documents {
     /** Creates YAML generators for readable documents. */
     public static YAMLFactory yamlFactory() {
         return YAMLFactory.builder()
-                .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
-                .disable(YAMLGenerator.Feature.SPLIT_LINES)
-                .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
-                .enable(YAMLGenerator.Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
+                .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER)
+                .disable(YAMLWriteFeature.SPLIT_LINES)
+                .enable(YAMLWriteFeature.MINIMIZE_QUOTES)
+                .enable(YAMLWriteFeature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
                 .stringQuotingChecker(new YamlQuoting())
                 .build();
-    }
-
-    /** Configures a generator for indented JSON. */
-    static JsonGenerator pretty(JsonGenerator generator) {
-        var indenter = new DefaultIndenter("  ", "\n");
-        return generator.setPrettyPrinter(new DefaultPrettyPrinter(Separators.createDefaultInstance()
-                        .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
-                        .withObjectEmptySeparator("")
-                        .withArrayEmptySeparator(""))
-                .withObjectIndenter(indenter)
-                .withArrayIndenter(indenter));
     }
 }

@@ -1,14 +1,13 @@
 package io.takhin.cli.output;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.json.Json;
 import io.takhin.common.json.RecordShape;
 import io.takhin.common.json.TextForm;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Map;
+import tools.jackson.core.JsonGenerator;
 
 /** The JSON Schema (draft 2020-12) of {@code -o json}, derived from the printed record. */
 public final class JsonSchema {
@@ -22,12 +21,12 @@ public final class JsonSchema {
     }
 
     /** The schema of a record's document, with a line end. */
-    public static byte[] of(String title, Class<? extends Record> type) throws IOException {
+    public static byte[] of(String title, Class<? extends Record> type) {
         var bytes = new ByteArrayOutputStream();
-        try (var generator = Documents.pretty(RecordJson.factory().createGenerator(bytes))) {
+        try (var generator = Json.indenting(bytes)) {
             generator.writeStartObject();
-            generator.writeStringField("$schema", DIALECT);
-            generator.writeStringField("title", title);
+            generator.writeStringProperty("$schema", DIALECT);
+            generator.writeStringProperty("title", title);
             new JsonSchema(generator).writeRecord(RecordShape.of(type), true, "");
             generator.writeEndObject();
         }
@@ -36,34 +35,34 @@ public final class JsonSchema {
     }
 
     /** Writes the members of a schema into an object that the caller opened. Additional members are always allowed. */
-    private void writeRecord(RecordShape shape, boolean outermost, String typeName) throws IOException {
+    private void writeRecord(RecordShape shape, boolean outermost, String typeName) {
         writeDoc(RecordShape.doc(shape.type()));
-        out.writeStringField("type", "object");
-        out.writeObjectFieldStart("properties");
+        out.writeStringProperty("type", "object");
+        out.writeObjectPropertyStart("properties");
         if (outermost) {
-            out.writeObjectFieldStart("schemaVersion");
+            out.writeObjectPropertyStart("schemaVersion");
             writeDoc("Increases only when a member changes its meaning; new members may be added at any time.");
-            out.writeNumberField("const", Versioned.SCHEMA_VERSION);
+            out.writeNumberProperty("const", Versioned.SCHEMA_VERSION);
             out.writeEndObject();
         }
         boolean changed = outermost && Versioned.derivesChanged(shape.type());
         if (changed) {
-            out.writeObjectFieldStart("changed");
+            out.writeObjectPropertyStart("changed");
             writeType(boolean.class, "Whether anything was changed, or in a dry run would be.");
             out.writeEndObject();
         }
         if (!typeName.isEmpty()) {
-            out.writeObjectFieldStart("type");
-            out.writeStringField("const", typeName);
+            out.writeObjectPropertyStart("type");
+            out.writeStringProperty("const", typeName);
             out.writeEndObject();
         }
         for (var component : shape.components()) {
-            out.writeObjectFieldStart(component.name());
+            out.writeObjectPropertyStart(component.name());
             writeType(component.type(), component.doc());
             out.writeEndObject();
         }
         out.writeEndObject();
-        out.writeArrayFieldStart("required");
+        out.writeArrayPropertyStart("required");
         if (outermost) {
             out.writeString("schemaVersion");
         }
@@ -81,13 +80,13 @@ public final class JsonSchema {
         out.writeEndArray();
     }
 
-    private void writeType(Type type, String doc) throws IOException {
+    private void writeType(Type type, String doc) {
         if (type instanceof ParameterizedType generic) {
             writeDoc(doc);
             boolean map = Map.class.isAssignableFrom((Class<?>) generic.getRawType());
             var arguments = generic.getActualTypeArguments();
-            out.writeStringField("type", map ? "object" : "array");
-            out.writeObjectFieldStart(map ? "additionalProperties" : "items");
+            out.writeStringProperty("type", map ? "object" : "array");
+            out.writeObjectPropertyStart(map ? "additionalProperties" : "items");
             writeType(arguments[arguments.length - 1], "");
             out.writeEndObject();
             return;
@@ -104,8 +103,8 @@ public final class JsonSchema {
         }
     }
 
-    private void writeMembers(Class<?> sealed) throws IOException {
-        out.writeArrayFieldStart("oneOf");
+    private void writeMembers(Class<?> sealed) {
+        out.writeArrayPropertyStart("oneOf");
         for (var member : sealed.getPermittedSubclasses()) {
             out.writeStartObject();
             writeRecord(RecordShape.of(member), false, RecordShape.typeName(member));
@@ -114,30 +113,30 @@ public final class JsonSchema {
         out.writeEndArray();
     }
 
-    private void writeScalar(Class<?> type) throws IOException {
+    private void writeScalar(Class<?> type) {
         if (type.isEnum()) {
-            out.writeArrayFieldStart("enum");
+            out.writeArrayPropertyStart("enum");
             for (var constant : type.getEnumConstants()) {
                 out.writeString(RecordShape.enumName((Enum<?>) constant));
             }
             out.writeEndArray();
         } else if (type == byte[].class) {
-            out.writeStringField("type", "string");
-            out.writeStringField("contentEncoding", "base64");
+            out.writeStringProperty("type", "string");
+            out.writeStringProperty("contentEncoding", "base64");
         } else if (type == String.class || TextForm.class.isAssignableFrom(type)) {
-            out.writeStringField("type", "string");
+            out.writeStringProperty("type", "string");
         } else if (type == boolean.class || type == Boolean.class) {
-            out.writeStringField("type", "boolean");
+            out.writeStringProperty("type", "boolean");
         } else if (type == double.class || type == Double.class) {
-            out.writeStringField("type", "number");
+            out.writeStringProperty("type", "number");
         } else {
-            out.writeStringField("type", "integer");
+            out.writeStringProperty("type", "integer");
         }
     }
 
-    private void writeDoc(String doc) throws IOException {
+    private void writeDoc(String doc) {
         if (!doc.isEmpty()) {
-            out.writeStringField("description", doc);
+            out.writeStringProperty("description", doc);
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.takhin.cli.output;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import io.takhin.common.admin.ChangeReport;
 import io.takhin.common.json.RecordShape;
-import java.io.IOException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.util.JsonGeneratorDelegate;
 
 /**
  * Writes {@code "schemaVersion"} as the first member of the outermost object, and then {@code "changed"} if the record
@@ -34,14 +33,15 @@ final class Versioned extends JsonGeneratorDelegate {
     }
 
     @Override
-    public void writeStartObject() throws IOException {
+    public JsonGenerator writeStartObject() {
         super.writeStartObject();
         if (!written) {
             written = true;
-            writeNumberField("schemaVersion", SCHEMA_VERSION);
+            writeNumberProperty("schemaVersion", SCHEMA_VERSION);
             if (derivesChanged(document.getClass())) {
-                writeBooleanField("changed", ((ChangeReport) document).changed());
+                writeBooleanProperty("changed", ((ChangeReport) document).changed());
             }
         }
+        return this;
     }
 }

@@ -1,23 +1,22 @@
 package io.takhin.cli.output;
 
-import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
-import org.yaml.snakeyaml.nodes.NodeId;
-import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.resolver.Resolver;
+import io.takhin.common.config.YamlTypes;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import tools.jackson.dataformat.yaml.util.StringQuotingChecker;
 
 /** Quotes texts that a reader of YAML 1.1 or 1.2 takes for a number, a time or another type, such as 2024_01. */
 final class YamlQuoting extends StringQuotingChecker.Default {
 
     private static final long serialVersionUID = 1L;
 
-    private static final String OCTAL_OF_YAML_1_2 = "0o";
-
-    private final transient Resolver types = new Resolver();
+    /** Octal numbers of YAML 1.2, and the timestamps and the keys for merges and defaults of YAML 1.1. */
+    private static final Pattern OTHER_TYPES = Pattern.compile("0o.*|\\d{4}-\\d\\d?-\\d\\d?([Tt \\t].*)?|<<|=");
 
     @Override
     public boolean needToQuoteValue(String value) {
         return super.needToQuoteValue(value)
-                || value.startsWith(OCTAL_OF_YAML_1_2)
-                || !types.resolve(NodeId.scalar, value, true).equals(Tag.STR);
+                || OTHER_TYPES.matcher(value).matches()
+                || !YamlTypes.of(value).equals(Tag.STR);
     }
 }

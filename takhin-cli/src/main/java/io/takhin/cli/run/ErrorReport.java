@@ -5,9 +5,7 @@ import io.takhin.cli.output.Documents;
 import io.takhin.cli.output.OutputForm;
 import io.takhin.cli.output.Text;
 import io.takhin.common.error.AdminError;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 
 /** Prints an error as one line: the problem, whether the change was or may have been applied, and the next step. */
 record ErrorReport(PrintStream err, Style style) {
@@ -15,11 +13,7 @@ record ErrorReport(PrintStream err, Style style) {
     void print(AdminError error, OutputForm form) {
         switch (form) {
             case JSON, JSONL -> {
-                try {
-                    err.writeBytes(Documents.line(error));
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
+                err.writeBytes(Documents.line(error));
                 err.println();
             }
             case TABLE, WIDE, YAML, NAME -> err.println(style.red("takhin:") + " " + text(error));

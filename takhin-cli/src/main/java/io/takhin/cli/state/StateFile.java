@@ -1,16 +1,10 @@
 package io.takhin.cli.state;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import io.takhin.cli.output.Documents;
-import io.takhin.common.config.YamlFile;
+import io.takhin.common.config.YamlParsers;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.FileErrors;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.json.Json;
 import io.takhin.common.json.JsonFormatException;
 import io.takhin.common.json.RecordJson;
 import java.io.ByteArrayOutputStream;
@@ -19,11 +13,18 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamReadException;
 
 /** Reads the desired state of a cluster from YAML or JSON. */
 final class StateFile {
 
     private static final int BYTES_MAX = 16 << 20;
+    private static final int DEPTH_MAX = 64;
     private static final Set<String> CONFIGS = Set.of("configs", "defaults");
     private static final String STANDARD_IN = "-";
 
@@ -40,8 +41,8 @@ final class StateFile {
             return RecordJson.read(json(bytes(file, standardIn)), ClusterState.class, RecordJson.Unknown.REFUSE);
         } catch (JsonFormatException e) {
             throw TakhinException.of(ErrorCode.USAGE, name + ": " + e.getMessage());
-        } catch (JsonProcessingException e) {
-            var location = e.getLocation() == null ? JsonLocation.NA : e.getLocation();
+        } catch (JacksonException e) {
+            var location = e.getLocation() == null ? TokenStreamLocation.NA : e.getLocation();
             throw TakhinException.of(
                     ErrorCode.USAGE, name + ":" + location.getLineNr() + ": invalid YAML: " + e.getOriginalMessage());
         } catch (IOException e) {
@@ -67,9 +68,8 @@ final class StateFile {
 
     private static byte[] json(byte[] yaml) throws IOException {
         var json = new ByteArrayOutputStream();
-        try (var parser = Documents.yamlFactory().createParser(yaml);
-                var generator = RecordJson.factory().createGenerator(json)) {
-            parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+        try (var parser = YamlParsers.of(yaml, DEPTH_MAX);
+                var generator = Json.generator(json)) {
             if (parser.nextToken() == null) {
                 throw new IOException("the file is empty");
             }
@@ -82,14 +82,13 @@ final class StateFile {
     }
 
     /** Configs are text, also where YAML reads a number or boolean. */
-    private static void copy(JsonParser parser, JsonGenerator generator, boolean asText) throws IOException {
-        YamlFile.refuseAlias(parser);
+    private static void copy(JsonParser parser, JsonGenerator generator, boolean asText) {
         switch (parser.currentToken()) {
             case START_OBJECT -> {
                 generator.writeStartObject();
-                while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                     var name = parser.currentName();
-                    generator.writeFieldName(name);
+                    generator.writeName(name);
                     parser.nextToken();
                     copy(parser, generator, asText || CONFIGS.contains(name));
                 }
@@ -104,10 +103,11 @@ final class StateFile {
             }
             default -> {
                 if (asText) {
-                    generator.writeString(parser.getText());
-                } else if (parser.currentToken().isNumeric() && parser.getText().matches("[-+]?0[0-9_]+")) {
+                    generator.writeString(parser.getString());
+                } else if (parser.currentToken().isNumeric()
+                        && parser.getString().matches("[-+]?0[0-9_]+")) {
                     // A leading zero is ambiguous: YAML 1.1 reads the number as octal, YAML 1.2 and options as decimal.
-                    throw new JsonParseException(parser, "write " + parser.getText() + " without leading zeros");
+                    throw new StreamReadException(parser, "write " + parser.getString() + " without leading zeros");
                 } else {
                     generator.copyCurrentEvent(parser);
                 }

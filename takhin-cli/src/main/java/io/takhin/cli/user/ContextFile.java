@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.ObjectWriteContext;
 
 /**
  * The user's contexts, {@code ~/.config/takhin/contexts.yaml}, mode 0600:
@@ -215,24 +216,24 @@ public record ContextFile(Path path) {
         }
     }
 
-    private static String yaml(Contexts contexts) throws IOException {
+    private static String yaml(Contexts contexts) {
         var text = new StringWriter();
-        try (var yaml = Documents.yamlFactory().createGenerator(text)) {
+        try (var yaml = Documents.yamlFactory().createGenerator(ObjectWriteContext.empty(), text)) {
             yaml.writeStartObject();
             if (contexts.current() != null) {
-                yaml.writeStringField("current", contexts.current());
+                yaml.writeStringProperty("current", contexts.current());
             }
-            yaml.writeObjectFieldStart("contexts");
+            yaml.writeObjectPropertyStart("contexts");
             for (var context : contexts.all()) {
-                yaml.writeObjectFieldStart(context.name());
+                yaml.writeObjectPropertyStart(context.name());
                 // Write "protected" first, so that a truncated file never has a context's address without its
                 // protection.
-                yaml.writeBooleanField("protected", context.isProtected());
-                yaml.writeStringField("bootstrap", context.bootstrap());
+                yaml.writeBooleanProperty("protected", context.isProtected());
+                yaml.writeStringProperty("bootstrap", context.bootstrap());
                 if (!context.login().settings().isEmpty()) {
-                    yaml.writeObjectFieldStart("login");
+                    yaml.writeObjectPropertyStart("login");
                     for (var setting : context.login().settings().entrySet()) {
-                        yaml.writeStringField(setting.getKey().inFile(), setting.getValue());
+                        yaml.writeStringProperty(setting.getKey().inFile(), setting.getValue());
                     }
                     yaml.writeEndObject();
                 }

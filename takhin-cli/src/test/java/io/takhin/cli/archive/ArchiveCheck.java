@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The cases of {@link ArchiveIT}, for the archive in the working directory. They have a process of their own, so that
@@ -120,7 +120,7 @@ final class ArchiveCheck {
         eventually("the backup has the new topic", () -> {
             var backup = Takhin.parse(Takhin.run("backup list " + Backup.ENCRYPTED.arguments() + " --topics -o json"));
             assertEquals(1, backup.required("clusters").size(), "timelines");
-            assertTrue(backup.findValuesAsText("name").contains("new"), backup::toString);
+            assertTrue(backup.findValuesAsString("name").contains("new"), backup::toString);
         });
         Takhin.run("backup verify " + Backup.ENCRYPTED.arguments());
     }

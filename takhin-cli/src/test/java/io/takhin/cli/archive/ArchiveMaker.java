@@ -6,7 +6,6 @@ import static io.takhin.cli.archive.Nodes.eventually;
 import static io.takhin.cli.archive.Nodes.require;
 import static io.takhin.cli.archive.Nodes.requireEqual;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Makes an archive in the working directory, with the program on the class path. It fails if a step of the history has
@@ -140,7 +140,7 @@ final class ArchiveMaker {
     private static long dataGroups() {
         return run("topic list --internal -o name")
                 .lines()
-                .flatMap(topic -> Takhin.json(SURVIVOR, "topic describe " + topic).findValuesAsText("group").stream())
+                .flatMap(topic -> Takhin.json(SURVIVOR, "topic describe " + topic).findValuesAsString("group").stream())
                 .distinct()
                 .count();
     }
@@ -271,7 +271,7 @@ final class ArchiveMaker {
         Files.writeString(UserFiles.export(name), Takhin.on(node, "export"));
         var view = View.record(name, node, more);
         var kafka = view.required("kafka");
-        requireEqual("ONGOING", kafka.at("/transaction shop-open/state").asText(), "the open transaction");
+        requireEqual("ONGOING", kafka.at("/transaction shop-open/state").asString(), "the open transaction");
         for (var group : List.of("billing CLASSIC", "shipping CONSUMER", "workers SHARE", "totals STREAMS")) {
             require(kafka.required("groups").toString().contains(group), "there is no group " + group);
         }

@@ -1,9 +1,9 @@
 package io.takhin.cli.archive;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /** Compares what a node shows with what was recorded. Only objects may have gained members; arrays must not grow. */
 final class Comparison {

@@ -3,7 +3,6 @@ package io.takhin.cli.archive;
 import static io.takhin.cli.archive.Nodes.require;
 import static io.takhin.cli.archive.Nodes.requireEqual;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks that clients continue with what an archive has stored, and that new ids and offsets follow the old ones.
@@ -93,7 +93,7 @@ record NewWrites(Node node, JsonNode recorded, Manifest.Facts facts) {
                     records.addAll(member.poll(Clients.POLL).records(orders));
                     require(!records.isEmpty(), "no records");
                 });
-                var committed = kafka("offsets of " + group).required(0).asText();
+                var committed = kafka("offsets of " + group).required(0).asString();
                 long first = records.getFirst().offset();
                 require(committed.startsWith("orders-0 at " + first + " "), committed + ", but it reads " + first);
                 member.commitSync();

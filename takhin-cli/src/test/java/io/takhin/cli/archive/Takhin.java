@@ -1,21 +1,19 @@
 package io.takhin.cli.archive;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.takhin.cli.client.Connections;
 import io.takhin.cli.console.Console;
 import io.takhin.cli.run.Cli;
 import io.takhin.cli.run.Commands;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Runs commands in this process, as the user whose home directory is in the archive. They are those of the program on
@@ -23,7 +21,7 @@ import java.util.Map;
  */
 final class Takhin {
 
-    static final ObjectMapper JSON = new ObjectMapper();
+    static final JsonMapper JSON = new JsonMapper();
 
     private Takhin() {}
 
@@ -41,11 +39,7 @@ final class Takhin {
     }
 
     static JsonNode parse(String json) {
-        try {
-            return JSON.readTree(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.readTree(json);
     }
 
     static String run(String line) {

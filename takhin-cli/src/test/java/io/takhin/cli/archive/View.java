@@ -1,7 +1,5 @@
 package io.takhin.cli.archive;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /**
  * Everything that clients see of the stored state of a node or a cluster. The member {@code kafka} is the
@@ -53,7 +53,7 @@ final class View {
             throws IOException, ExecutionException, InterruptedException {
         var recorded = recorded(name);
         var lines = new ArrayList<String>();
-        recorded.get("commands").fieldNames().forEachRemaining(lines::add);
+        recorded.get("commands").propertyNames().forEach(lines::add);
         var shown = take(node, lines);
         for (var view : List.of(recorded, shown)) {
             removeDefaults(view);
@@ -101,7 +101,7 @@ final class View {
     /** A later version may have further configs. */
     private static void removeDefaults(JsonNode node) {
         if (node instanceof ArrayNode array) {
-            array.removeIf(element -> element.path("source").asText().equals("default"));
+            array.removeIf(element -> element.path("source").asString().equals("default"));
         }
         node.forEach(View::removeDefaults);
     }
@@ -111,7 +111,7 @@ final class View {
         for (var answer : view.required("kafka").properties()) {
             if (answer.getKey().startsWith("producers of ") && answer.getValue() instanceof ArrayNode producers) {
                 for (int i = 0; i < producers.size(); i++) {
-                    producers.set(i, producers.get(i).asText().replaceFirst(" time \\d+", ""));
+                    producers.set(i, producers.get(i).asString().replaceFirst(" time \\d+", ""));
                 }
             }
         }

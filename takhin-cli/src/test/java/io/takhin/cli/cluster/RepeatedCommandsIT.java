@@ -3,7 +3,6 @@ package io.takhin.cli.cluster;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliNodes;
 import io.takhin.daemon.harness.ProcessCluster;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The member {@code changed} says what a real cluster has done. */
 @Tag("long")
@@ -66,6 +66,6 @@ class RepeatedCommandsIT {
     private String changed(String line) throws IOException {
         var cli = CliNodes.root(directory.resolve("node-1")).in("a record\n");
         assertEquals(ExitCode.OK, cli.run((line + " --yes -o json").split(" ")), () -> line + ": " + cli.err());
-        return new ObjectMapper().readTree(cli.out()).path("changed").toString();
+        return new JsonMapper().readTree(cli.out()).path("changed").toString();
     }
 }

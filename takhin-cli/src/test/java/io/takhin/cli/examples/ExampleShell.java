@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.takhin.cli.client.Connections;
 import io.takhin.cli.command.Clients;
 import io.takhin.cli.command.ExitCode;
@@ -49,6 +47,8 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Runs the examples of the help with bash, in a directory that is also the home directory. A test lists its examples in
@@ -334,7 +334,7 @@ abstract sealed class ExampleShell
     }
 
     static JsonNode json(String text) throws IOException {
-        return new ObjectMapper().readTree(text);
+        return new JsonMapper().readTree(text);
     }
 
     /** The numbers of a closed range, one per line. */

@@ -179,9 +179,9 @@ final class ToolExamplesIT extends ExampleShell {
         assertHas(help, "--replication-factor", LINES.get("topic create: twelve partitions"));
         var printed = json(takhin("topic describe known -o json"));
         assertTrue(printed.has("partitions"));
-        printed.fieldNames().forEachRemaining(name -> assertTrue(fields.has(name), name));
+        printed.propertyNames().forEach(name -> assertTrue(fields.has(name), name));
         var schema = json(read("takhin.schema.json"));
-        assertHas(schema.path("$schema").asText(), "json-schema.org");
+        assertHas(schema.path("$schema").asString(), "json-schema.org");
         assertTrue(schema.at("/properties/node/properties").has("dataDir"));
     }
 
@@ -201,7 +201,7 @@ final class ToolExamplesIT extends ExampleShell {
         var once = json(example("script"));
 
         // Then
-        assertEquals(node.ready().clusterId(), once.path("clusterId").asText());
+        assertEquals(node.ready().clusterId(), once.path("clusterId").asString());
         plain.await("z-much");
         assertHas(plain.screen(), node.ready().clusterId(), "every 2s");
         sorted.await(" 50 ");
@@ -348,8 +348,8 @@ final class ToolExamplesIT extends ExampleShell {
         // Then
         var ready = json(inTest.out());
         assertRows(
-                takhin("cluster info --bootstrap " + ready.path("admin").asText()),
-                "Kafka clients: " + ready.path("kafka").asText());
+                takhin("cluster info --bootstrap " + ready.path("admin").asString()),
+                "Kafka clients: " + ready.path("kafka").asString());
         inTest.kill();
 
         // Given: other ports than the default ones, which may be in use

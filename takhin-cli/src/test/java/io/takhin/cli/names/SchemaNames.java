@@ -1,18 +1,18 @@
 package io.takhin.cli.names;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.takhin.cli.names.PublicName.Presence;
 import io.takhin.cli.names.PublicName.Role;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Lists the members of a document from its JSON Schema, with the same paths as {@link RecordNames}. */
 final class SchemaNames {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final JsonMapper JSON = new JsonMapper();
 
     private final List<PublicName> all = new ArrayList<>();
     private final Role role;
@@ -38,13 +38,13 @@ final class SchemaNames {
     private void parts(String path, JsonNode reference) {
         var schema = resolved(reference);
         var required =
-                schema.path("required").valueStream().map(JsonNode::asText).toList();
+                schema.path("required").valueStream().map(JsonNode::asString).toList();
         schema.path("properties")
                 .forEachEntry((name, member) -> member(
                         path + "." + name, required.contains(name) ? Presence.REQUIRED : Presence.OPTIONAL, member));
-        schema.path("enum").forEach(value -> all.add(PublicName.value(path, role, value.asText())));
+        schema.path("enum").forEach(value -> all.add(PublicName.value(path, role, value.asString())));
         if (schema.has("const")) {
-            all.add(PublicName.value(path, role, schema.get("const").asText()));
+            all.add(PublicName.value(path, role, schema.get("const").asString()));
         }
         schema.path("oneOf").forEach(one -> member(path + ":" + variant(resolved(one)), Presence.OPTIONAL, one));
         for (int i = 0; i < schema.path("prefixItems").size(); i++) {
@@ -64,7 +64,7 @@ final class SchemaNames {
     /** What distinguishes an alternative: its member "type", its first required member, or its type. */
     private String variant(JsonNode schema) {
         return schema.at("/properties/type/const")
-                .asText(schema.at("/required/0").asText(type(schema)));
+                .asString(schema.at("/required/0").asString(type(schema)));
     }
 
     private String type(JsonNode reference) {
@@ -76,15 +76,17 @@ final class SchemaNames {
             return "object of " + type(schema.get("additionalProperties"));
         }
         if (schema.has("contentEncoding")) {
-            return schema.get("contentEncoding").asText();
+            return schema.get("contentEncoding").asString();
         }
         var type = schema.path("type");
         return type.isArray()
-                ? type.valueStream().map(JsonNode::asText).sorted().collect(Collectors.joining(" or "))
-                : type.asText(schema.has("oneOf") ? "variants" : "enum");
+                ? type.valueStream().map(JsonNode::asString).sorted().collect(Collectors.joining(" or "))
+                : type.asString(schema.has("oneOf") ? "variants" : "enum");
     }
 
     private JsonNode resolved(JsonNode schema) {
-        return schema.has("$ref") ? root.requiredAt(schema.get("$ref").asText().substring(1)) : schema;
+        return schema.has("$ref")
+                ? root.requiredAt(schema.get("$ref").asString().substring(1))
+                : schema;
     }
 }

@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliNodes;
 import io.takhin.cli.fake.ProgramCommand;
 import io.takhin.cli.fake.Tool;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.member.NodeList;
-import io.takhin.daemon.harness.NodeSetup;
 import io.takhin.daemon.harness.NodeSupervisor;
 import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.resilience.CheckedLoad;
@@ -29,17 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code cluster restart} with real nodes, through the UNIX socket of node 1. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class ClusterRestartIT {
-
-    /** Making the start cache would take longer than a command may. */
-    static final NodeSetup SETUP = new NodeSetup(
-            () -> ProgramCommand.withoutCache(List.of("serve")),
-            CliNodes.SERVE.defaults(),
-            CliNodes.SERVE.polling(),
-            CliNodes.SERVE.isReady());
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
@@ -53,7 +45,7 @@ class ClusterRestartIT {
     static void failsAndThenUpgrades(Path directory, int count, int statusOfBrokenStart) throws Exception {
         // Given
         var previous = PreviousRelease.serve();
-        var current = SETUP.program().get();
+        var current = ProgramCommand.of(List.of("serve"));
         var starts = new AtomicInteger();
         try (var cluster = new ProcessCluster(directory, count);
                 var supervisor = new NodeSupervisor(cluster, (id, program) -> {
@@ -121,7 +113,7 @@ class ClusterRestartIT {
     @Tag("long")
     void restartsAStandaloneNodeOnlyIfConfirmedAndNoticesACommandWithoutEffect() throws Exception {
         // Given
-        try (var cluster = new ProcessCluster(SETUP);
+        try (var cluster = newCluster();
                 var supervisor = new NodeSupervisor(cluster, (id, _) -> {
                     CliNodes.startStandalone(cluster, id, cluster.data(id));
                     return 0;
@@ -139,7 +131,7 @@ class ClusterRestartIT {
             assertTrue(unconfirmed.err().contains("unavailable while that node restarts"), unconfirmed::err);
             assertEquals(ExitCode.CONDITION_FALSE.code(), idle.code(), idle::err);
             assertTrue(idle.err().contains("has not restarted node 1"), idle::err);
-            assertFalse(new ObjectMapper().readTree(idle.out()).path("changed").asBoolean(true));
+            assertFalse(new JsonMapper().readTree(idle.out()).path("changed").asBoolean(true));
             assertEquals(List.of(), supervisor.requests());
 
             // When
@@ -151,11 +143,17 @@ class ClusterRestartIT {
         }
     }
 
+    /** Makes the start cache first, because that takes longer than a command for one node may. */
+    static ProcessCluster newCluster() {
+        var _ = ProgramCommand.of(List.of());
+        return new ProcessCluster(CliNodes.SERVE);
+    }
+
     static Tool.Result restart(Path directory, ProcessCluster cluster, String... options)
             throws IOException, InterruptedException {
         var words = new ArrayList<>(List.of("cluster", "restart", "--settle", "500ms", "-o", "json"));
         words.addAll(List.of(options));
-        return new Tool(ProgramCommand.withoutCache(words).toArray(String[]::new))
+        return new Tool(ProgramCommand.of(words).toArray(String[]::new))
                 .home(directory)
                 .env("TAKHIN_BOOTSTRAP", "unix:" + cluster.data(1).resolve("admin.sock"))
                 .deadline(15, TimeUnit.MINUTES)
@@ -163,11 +161,11 @@ class ClusterRestartIT {
     }
 
     static List<String> column(Tool.Result result, String member) throws IOException {
-        return new ObjectMapper()
+        return new JsonMapper()
                 .readTree(result.out())
                 .path("nodes")
                 .valueStream()
-                .map(node -> node.path(member).asText())
+                .map(node -> node.path(member).asString())
                 .toList();
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.takhin.cli.command.Catalogue;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.FakeAdminClient;
@@ -14,6 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Scripts learn from one member, {@code changed}, whether a command has changed anything. */
 class ChangedMemberTest {
@@ -81,13 +81,13 @@ class ChangedMemberTest {
             assertTrue(
                     ChangeReport.class.isAssignableFrom(command.output().orElseThrow()),
                     "the result of " + name + " must implement ChangeReport");
-            var schema = new ObjectMapper().readTree(cli.out());
-            assertEquals("boolean", schema.at("/properties/changed/type").asText());
+            var schema = new JsonMapper().readTree(cli.out());
+            assertEquals("boolean", schema.at("/properties/changed/type").asString());
             assertEquals(
                     1,
                     schema.get("required")
                             .valueStream()
-                            .filter(member -> member.asText().equals("changed"))
+                            .filter(member -> member.asString().equals("changed"))
                             .count());
         }
     }

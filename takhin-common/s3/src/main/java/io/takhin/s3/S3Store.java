@@ -1,6 +1,5 @@
 package io.takhin.s3;
 
-import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import io.takhin.common.store.ObjectStore;
 import io.takhin.common.store.StoredObject;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import tools.jackson.databind.util.ByteBufferBackedInputStream;
 
 /** A bucket. Requests are repeated after errors of the server or network, up to {@link Limits#total}. */
 final class S3Store implements ObjectStore {

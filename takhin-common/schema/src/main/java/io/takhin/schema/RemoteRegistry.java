@@ -1,11 +1,9 @@
 package io.takhin.schema;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.takhin.common.error.Causes;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.json.Json;
 import io.takhin.common.schema.Compatibility;
 import io.takhin.common.schema.SchemaId;
 import io.takhin.common.schema.SchemaReference;
@@ -25,6 +23,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The REST API of a schema registry. */
 final class RemoteRegistry implements SchemaSource.Remote {
@@ -35,7 +36,7 @@ final class RemoteRegistry implements SchemaSource.Remote {
 
     private final URI address;
     private final @Nullable String login;
-    private final ObjectMapper json = new ObjectMapper();
+    private final JsonMapper json = new JsonMapper(Json.settings().build());
 
     RemoteRegistry(URI address, @Nullable String login) {
         this.address = address;
@@ -54,13 +55,13 @@ final class RemoteRegistry implements SchemaSource.Remote {
                 ? get(path(subject) + "/latest", "subject " + subject)
                 : get(path(subject) + "/" + number + "?deleted=true", "version " + number + " of subject " + subject);
         return version(
-                reply, subject, reply.path("id").asInt(), reply.path("deleted").asBoolean());
+                reply, subject, reply.path("id").asInt(0), reply.path("deleted").asBoolean(false));
     }
 
     @Override
     public List<String> subjects() {
         return list(get("subjects?deleted=true", "the list of subjects"))
-                .map(JsonNode::asText)
+                .map(each -> each.asString(""))
                 .toList();
     }
 
@@ -69,15 +70,15 @@ final class RemoteRegistry implements SchemaSource.Remote {
     public List<SchemaVersion> versions(String subject) {
         var live = find(path(subject)).stream()
                 .flatMap(this::list)
-                .map(JsonNode::asInt)
+                .map(each -> each.asInt(0))
                 .collect(Collectors.toSet());
         return list(get(path(subject) + "?deleted=true", "subject " + subject))
-                .map(JsonNode::asInt)
+                .map(each -> each.asInt(0))
                 .map(number -> {
                     var reply = get(
                             path(subject) + "/" + number + "?deleted=true",
                             "version " + number + " of subject " + subject);
-                    return version(reply, subject, reply.path("id").asInt(), !live.contains(number));
+                    return version(reply, subject, reply.path("id").asInt(0), !live.contains(number));
                 })
                 .toList();
     }
@@ -85,14 +86,14 @@ final class RemoteRegistry implements SchemaSource.Remote {
     @Override
     public Optional<Compatibility> compatibility(String subject) {
         return find(subject.isEmpty() ? "config" : "config/" + encoded(subject))
-                .map(config -> config.path("compatibilityLevel").asText())
+                .map(config -> config.path("compatibilityLevel").asString(""))
                 .flatMap(name -> constant(Compatibility.values(), name));
     }
 
     @Override
     public int highestId(int known) {
         return find("schemas/ids/" + known + "?fetchMaxId=true")
-                .map(reply -> reply.path("maxId").asInt())
+                .map(reply -> reply.path("maxId").asInt(0))
                 .orElse(0);
     }
 
@@ -110,25 +111,25 @@ final class RemoteRegistry implements SchemaSource.Remote {
     }
 
     private SchemaVersion version(JsonNode reply, String subject, int id, boolean deleted) {
-        var type = reply.path("schemaType").asText("");
-        if (!reply.path("schema").isTextual()) {
+        var type = reply.path("schemaType").asString("");
+        if (!reply.path("schema").isString()) {
             throw failed("it does not answer as a schema registry", null);
         }
         return new SchemaVersion(
                 subject,
-                reply.path("version").asInt(),
+                reply.path("version").asInt(0),
                 id,
-                reply.path("guid").textValue(),
+                reply.path("guid").stringValue(null),
                 constant(SchemaType.values(), type.isEmpty() ? "AVRO" : type)
                         .orElseThrow(() -> TakhinException.of(
                                 ErrorCode.BAD_DATA, "schema " + id + " has the unknown type " + type)),
-                reply.get("schema").asText(),
+                reply.get("schema").asString(""),
                 reply.path("references")
                         .valueStream()
                         .map(each -> new SchemaReference(
-                                each.path("name").asText(),
-                                each.path("subject").asText(),
-                                each.path("version").asInt()))
+                                each.path("name").asString(""),
+                                each.path("subject").asString(""),
+                                each.path("version").asInt(0)))
                         .toList(),
                 deleted,
                 reply.path("metadata").isObject() ? reply.get("metadata").toString() : null,
@@ -169,7 +170,7 @@ final class RemoteRegistry implements SchemaSource.Remote {
                     status == HttpURLConnection.HTTP_OK ? connection.getInputStream() : connection.getErrorStream()) {
                 return answer(status, in == null ? new byte[0] : in.readNBytes(REPLY_BYTES_MAX + 1), path);
             }
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw failed("it does not answer as a schema registry", e);
         } catch (IOException e) {
             throw failed(e instanceof UnknownHostException ? "unknown host" : Causes.text(e), e);
@@ -195,7 +196,7 @@ final class RemoteRegistry implements SchemaSource.Remote {
         };
     }
 
-    private TakhinException failed(String problem, @Nullable IOException cause) {
+    private TakhinException failed(String problem, @Nullable Exception cause) {
         var message = "schema registry " + address + ": " + problem;
         return cause == null
                 ? TakhinException.of(ErrorCode.UNREACHABLE, message)

@@ -1,16 +1,7 @@
 package io.takhin.common.config;
 
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.takhin.common.error.FileErrors;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -18,6 +9,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Reads a YAML file of mappings, lists and scalars with their line numbers. */
 public final class YamlFile {
@@ -53,17 +47,16 @@ public final class YamlFile {
     /** The top-level mapping; if the file can't be read, that is recorded as a problem and the mapping is empty. */
     public Node.Mapping read() {
         var nothing = new Node.Mapping(Map.of(), 1);
-        try {
-            if (Files.size(path) > BYTES_MAX) {
+        try (var in = Files.newInputStream(path)) {
+            var yaml = in.readNBytes(BYTES_MAX + 1);
+            if (yaml.length > BYTES_MAX) {
                 problem(1, "the file is larger than 1 MiB");
                 return nothing;
             }
-            try (var in = Files.newInputStream(path)) {
-                return read(in, nothing);
-            }
+            return read(yaml, nothing);
         } catch (NoSuchFileException e) {
             problem(1, "no such file");
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             var location = e.getLocation();
             problem(
                     location == null ? 1 : Math.max(1, location.getLineNr()),
@@ -74,14 +67,8 @@ public final class YamlFile {
         return nothing;
     }
 
-    private Node.Mapping read(InputStream in, Node.Mapping nothing) throws IOException {
-        var factory = YAMLFactory.builder()
-                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(DEPTH_MAX)
-                        .build())
-                .build();
-        try (var parser = factory.createParser(in)) {
+    private Node.Mapping read(byte[] yaml, Node.Mapping nothing) {
+        try (var parser = YamlParsers.of(yaml, DEPTH_MAX)) {
             if (parser.nextToken() == null) {
                 return nothing;
             }
@@ -103,16 +90,7 @@ public final class YamlFile {
         }
     }
 
-    /** Throws if the current token is an alias, which Jackson would read as the name of its anchor. */
-    public static void refuseAlias(JsonParser parser) throws IOException {
-        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-            throw new JsonParseException(
-                    parser, "aliases such as *" + parser.getText() + " are not supported: repeat the value");
-        }
-    }
-
-    private static Node node(JsonParser parser) throws IOException {
-        refuseAlias(parser);
+    private static Node node(JsonParser parser) {
         int line = parser.currentTokenLocation().getLineNr();
         if (parser.currentToken() == JsonToken.START_OBJECT) {
             var entries = new LinkedHashMap<String, Node>();
@@ -130,7 +108,7 @@ public final class YamlFile {
             }
             return new Node.Sequence(items, line);
         }
-        return new Node.Scalar(parser.currentToken() == JsonToken.VALUE_NULL ? "" : parser.getText(), line);
+        return new Node.Scalar(parser.currentToken() == JsonToken.VALUE_NULL ? "" : parser.getString(), line);
     }
 
     private void problem(int line, String text) {

@@ -1,11 +1,9 @@
 package io.takhin.common.file;
 
-import com.fasterxml.jackson.core.JsonToken;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.json.Json;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
 
 /**
  * The versions of a stored format that this build reads.
@@ -36,11 +34,11 @@ public record FormatRange(int oldest, int newest) {
                 return json;
             }
             var rest = new ByteArrayOutputStream();
-            try (var in = RecordJson.factory().createParser(json);
-                    var out = RecordJson.factory().createGenerator(rest)) {
+            try (var in = Json.parser(json, 0, json.length);
+                    var out = Json.generator(rest)) {
                 in.nextToken();
                 out.writeStartObject();
-                while (in.nextToken() == JsonToken.FIELD_NAME) {
+                while (in.nextToken() == JsonToken.PROPERTY_NAME) {
                     if (in.currentName().equals("release")) {
                         in.nextToken();
                     } else {
@@ -48,8 +46,6 @@ public record FormatRange(int oldest, int newest) {
                     }
                 }
                 out.writeEndObject();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
             }
             return rest.toByteArray();
         }

@@ -1,9 +1,6 @@
 package io.takhin.common.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.takhin.common.error.Causes;
-import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -16,6 +13,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Maps the tokens of a Jackson parser to one value. Each method starts at the value's first token and ends at its last.
@@ -30,7 +29,7 @@ final class JsonReader {
         this.unknown = unknown;
     }
 
-    Object read(Type type, String path) throws IOException {
+    Object read(Type type, String path) {
         if (type instanceof ParameterizedType generic) {
             var arguments = generic.getActualTypeArguments();
             var raw = (Class<?>) generic.getRawType();
@@ -49,7 +48,7 @@ final class JsonReader {
         return raw.isRecord() ? readRecord(raw, path) : readScalar(raw, path);
     }
 
-    private Object readScalar(Class<?> type, String path) throws IOException {
+    private Object readScalar(Class<?> type, String path) {
         if (type == String.class) {
             return text(path);
         }
@@ -66,7 +65,7 @@ final class JsonReader {
             if (in.currentToken() != JsonToken.VALUE_NUMBER_INT && in.currentToken() != JsonToken.VALUE_NUMBER_FLOAT) {
                 throw expected("a number", path);
             }
-            return Double.parseDouble(in.getText());
+            return Double.parseDouble(in.getString());
         }
         if (type == int.class || type == Integer.class) {
             return (int) whole(Integer.MIN_VALUE, Integer.MAX_VALUE, path);
@@ -77,29 +76,29 @@ final class JsonReader {
         throw new IllegalArgumentException("no JSON mapping for " + type);
     }
 
-    private long whole(long min, long max, String path) throws IOException {
+    private long whole(long min, long max, String path) {
         expect(JsonToken.VALUE_NUMBER_INT, "a whole number", path);
         try {
-            long number = Long.parseLong(in.getText());
+            long number = Long.parseLong(in.getString());
             if (number >= min && number <= max) {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw new JsonFormatException(path, in.getText() + " is out of range", e);
+            throw new JsonFormatException(path, in.getString() + " is out of range", e);
         }
-        throw new JsonFormatException(path, in.getText() + " is out of range");
+        throw new JsonFormatException(path, in.getString() + " is out of range");
     }
 
-    private byte[] bytes(String path) throws IOException {
+    private byte[] bytes(String path) {
         expect(JsonToken.VALUE_STRING, "base64 text", path);
         try {
-            return Base64.getDecoder().decode(in.getText());
+            return Base64.getDecoder().decode(in.getString());
         } catch (IllegalArgumentException e) {
             throw new JsonFormatException(path, "invalid base64: " + e.getMessage(), e);
         }
     }
 
-    private Object readEnum(Class<?> type, String path) throws IOException {
+    private Object readEnum(Class<?> type, String path) {
         var text = text(path);
         var constant = RecordShape.enumConstant(type, text);
         if (constant.isPresent()) {
@@ -109,7 +108,7 @@ final class JsonReader {
         throw new JsonFormatException(path, "invalid value \"" + text + "\": expected one of " + names);
     }
 
-    private Object readText(Class<?> type, String path) throws IOException {
+    private Object readText(Class<?> type, String path) {
         var text = text(path);
         try {
             return type.getMethod("parse", String.class).invoke(null, text);
@@ -121,7 +120,7 @@ final class JsonReader {
         }
     }
 
-    private Collection<Object> readList(Type elementType, String path) throws IOException {
+    private Collection<Object> readList(Type elementType, String path) {
         expect(JsonToken.START_ARRAY, "a list", path);
         var list = new ArrayList<>();
         while (in.nextToken() != JsonToken.END_ARRAY) {
@@ -130,7 +129,7 @@ final class JsonReader {
         return list;
     }
 
-    private Map<String, Object> readMap(Class<?> mapType, Type valueType, String path) throws IOException {
+    private Map<String, Object> readMap(Class<?> mapType, Type valueType, String path) {
         expect(JsonToken.START_OBJECT, "an object", path);
         Map<String, Object> map = mapType == SortedMap.class ? new TreeMap<>() : new LinkedHashMap<>();
         while (in.nextToken() != JsonToken.END_OBJECT) {
@@ -142,9 +141,9 @@ final class JsonReader {
     }
 
     /** The writer puts the "type" member first; it selects the record for the other members. */
-    private Object readMember(Class<?> sealed, String path) throws IOException {
+    private Object readMember(Class<?> sealed, String path) {
         expect(JsonToken.START_OBJECT, "an object", path);
-        if (in.nextToken() != JsonToken.FIELD_NAME || !in.getText().equals("type")) {
+        if (in.nextToken() != JsonToken.PROPERTY_NAME || !in.getString().equals("type")) {
             throw new JsonFormatException(path, "the first member must be \"type\"");
         }
         in.nextToken();
@@ -157,16 +156,16 @@ final class JsonReader {
         throw new JsonFormatException(path, "unknown type \"" + name + "\"");
     }
 
-    private Object readRecord(Class<?> type, String path) throws IOException {
+    private Object readRecord(Class<?> type, String path) {
         expect(JsonToken.START_OBJECT, "an object", path);
         return readComponents(RecordShape.of(type), path);
     }
 
-    private Object readComponents(RecordShape shape, String path) throws IOException {
+    private Object readComponents(RecordShape shape, String path) {
         var components = shape.components();
         var values = new @Nullable Object[components.size()];
         while (in.nextToken() != JsonToken.END_OBJECT) {
-            var name = in.getText();
+            var name = in.getString();
             int index = indexOf(components, name);
             var token = in.nextToken();
             if (index >= 0) {
@@ -223,7 +222,7 @@ final class JsonReader {
         throw new JsonFormatException(path, "member \"" + component.name() + "\" is missing");
     }
 
-    private String text(String path) throws IOException {
+    private String text(String path) {
         expect(JsonToken.VALUE_STRING, "text", path);
         return wellFormed(path);
     }
@@ -247,8 +246,8 @@ final class JsonReader {
         };
     }
 
-    private String wellFormed(String path) throws IOException {
-        var text = in.getText();
+    private String wellFormed(String path) {
+        var text = in.getString();
         if (RecordJson.hasLoneSurrogate(text)) {
             throw new JsonFormatException(path, "half a surrogate pair");
         }

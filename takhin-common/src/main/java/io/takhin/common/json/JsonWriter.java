@@ -1,10 +1,9 @@
 package io.takhin.common.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** Maps values to the calls of a Jackson generator. */
 final class JsonWriter {
@@ -13,7 +12,7 @@ final class JsonWriter {
 
     @SuppressWarnings(
             "IfChainToSwitch") // a switch over patterns generates a class at run time, which costs a client 12 ms
-    static void write(JsonGenerator out, @Nullable Object value) throws IOException {
+    static void write(JsonGenerator out, @Nullable Object value) {
         if (value == null) {
             out.writeNull();
         } else if (value instanceof String text) {
@@ -43,7 +42,7 @@ final class JsonWriter {
         }
     }
 
-    private static void writeList(JsonGenerator out, Collection<?> list) throws IOException {
+    private static void writeList(JsonGenerator out, Collection<?> list) {
         out.writeStartArray();
         for (var element : list) {
             write(out, element);
@@ -51,25 +50,25 @@ final class JsonWriter {
         out.writeEndArray();
     }
 
-    private static void writeMap(JsonGenerator out, Map<?, ?> map) throws IOException {
+    private static void writeMap(JsonGenerator out, Map<?, ?> map) {
         out.writeStartObject();
         for (var entry : map.entrySet()) {
-            out.writeFieldName(String.valueOf(entry.getKey()));
+            out.writeName(String.valueOf(entry.getKey()));
             write(out, entry.getValue());
         }
         out.writeEndObject();
     }
 
-    private static void writeRecord(JsonGenerator out, Record record) throws IOException {
+    private static void writeRecord(JsonGenerator out, Record record) {
         out.writeStartObject();
         if (RecordShape.sealedParent(record.getClass()) != null) {
-            out.writeFieldName("type");
+            out.writeName("type");
             out.writeString(RecordShape.typeName(record.getClass()));
         }
         for (var component : RecordShape.of(record.getClass()).components()) {
             var value = component.of(record);
             if (value != null) {
-                out.writeFieldName(component.name());
+                out.writeName(component.name());
                 write(out, value);
             } else if (!component.nullable()) {
                 throw new IllegalArgumentException(record.getClass() + "." + component.name() + " is null");

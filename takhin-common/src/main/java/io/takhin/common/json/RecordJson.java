@@ -1,12 +1,5 @@
 package io.takhin.common.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.takhin.common.error.Causes;
 import io.takhin.common.error.UnsupportedLevelException;
 import java.io.ByteArrayInputStream;
@@ -14,10 +7,17 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Maps records to JSON and back. Supports records, sealed interfaces of records (distinguished by a {@code "type"}
@@ -45,12 +45,10 @@ public final class RecordJson {
 
     /** A holder, so that commands without JSON do not load Jackson. */
     private static final class Jackson {
-        private static final JsonFactory FACTORY = new JsonFactory();
-
         /** Callers limit the size of the input. Names are not cached, because outsiders choose the keys of maps. */
-        private static final JsonFactory STRICT = new JsonFactoryBuilder()
+        private static final JsonFactory STRICT = Json.settings()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxNestingDepth(DEPTH_MAX)
                         .maxStringLength(Integer.MAX_VALUE)
@@ -79,11 +77,6 @@ public final class RecordJson {
 
     private RecordJson() {}
 
-    /** Jackson's factory, for streaming. */
-    public static JsonFactory factory() {
-        return Jackson.FACTORY;
-    }
-
     /** Writes a value as UTF-8. */
     public static byte[] toBytes(Object value) {
         return toBytes(value, null);
@@ -96,13 +89,10 @@ public final class RecordJson {
      */
     public static byte[] toBytes(Object value, @Nullable IntConsumer growth) {
         var out = new Buffer(growth);
-        try { // Not closed after a failure, which would write the buffered text and call growth again.
-            var generator = Jackson.STRICT.createGenerator(out);
-            JsonWriter.write(generator, value);
-            generator.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        // Not closed after a failure, which would write the buffered text and call growth again.
+        var generator = Jackson.STRICT.createGenerator(ObjectWriteContext.empty(), out);
+        JsonWriter.write(generator, value);
+        generator.close();
         return out.toByteArray();
     }
 
@@ -112,7 +102,7 @@ public final class RecordJson {
     }
 
     /** Writes a value to a generator of any of Jackson's formats. */
-    public static void write(JsonGenerator generator, Object value) throws IOException {
+    public static void write(JsonGenerator generator, Object value) {
         JsonWriter.write(generator, value);
     }
 
@@ -124,20 +114,20 @@ public final class RecordJson {
     public static <T> T read(byte[] json, Class<T> type, Unknown unknown) {
         // The decoder refuses malformed UTF-8, some of which Jackson's own accepts.
         var text = new InputStreamReader(new ByteArrayInputStream(json), StandardCharsets.UTF_8.newDecoder());
-        try (var parser = Jackson.STRICT.createParser(text)) {
+        try (var parser = Jackson.STRICT.createParser(ObjectReadContext.empty(), text)) {
             parser.nextToken();
             var value = type.cast(new JsonReader(parser, unknown).read(type, "$"));
             if (parser.nextToken() != null) {
                 throw new JsonFormatException("$", "unexpected text after the value");
             }
             return value;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonIOException e) {
+            throw new JsonFormatException("$", "invalid JSON: the text is not UTF-8", e);
+        } catch (JacksonException e) {
             var where = e.getLocation() == null
                     ? ""
                     : " at character " + e.getLocation().getCharOffset();
-            throw new JsonFormatException("$", "invalid JSON: " + problem(e) + where, e);
-        } catch (IOException e) {
-            throw new JsonFormatException("$", "invalid JSON: the text is not UTF-8", e);
+            throw new JsonFormatException("$", "invalid JSON: " + Json.problem(e) + where, e);
         }
     }
 
@@ -153,20 +143,9 @@ public final class RecordJson {
         try {
             return read(json, type, Unknown.REFUSE);
         } catch (JsonFormatException e) {
-            boolean isObject = json.length > 0 && json[0] == '{' && !(e.getCause() instanceof IOException);
+            boolean isObject = json.length > 0 && json[0] == '{' && !(e.getCause() instanceof JacksonException);
             throw isObject ? UnsupportedLevelException.of(what, Causes.text(e)) : e;
         }
-    }
-
-    /** Jackson's description of a syntax error, without its references to the source and to its own settings. */
-    public static String problem(JsonProcessingException e) {
-        return e instanceof JsonEOFException
-                ? "unexpected end"
-                : e.getOriginalMessage()
-                        .replaceFirst(
-                                "(?s)(, from `[^`]*`|: enable `.*| \\((for \\w+ starting|start marker|not recognized"
-                                        + " as one|consider enabling).*)",
-                                "");
     }
 
     /** Whether a text has half a surrogate pair, which JSON's escapes can express and UTF-8 cannot. */

@@ -1,7 +1,5 @@
 package io.takhin.common.reference;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.takhin.common.config.ConfigKey;
 import io.takhin.common.config.ConfigSources;
 import io.takhin.common.config.Configuration;
@@ -12,6 +10,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Generates the reference and the JSON Schema of the configuration from its records. */
 final class ConfigReferences {
@@ -84,7 +84,7 @@ final class ConfigReferences {
     }
 
     static String schema() throws IOException {
-        var mapper = new ObjectMapper();
+        var mapper = new JsonMapper();
         var root = mapper.createObjectNode();
         root.put("$schema", "https://json-schema.org/draft/2020-12/schema");
         root.put("title", "takhin.yaml");

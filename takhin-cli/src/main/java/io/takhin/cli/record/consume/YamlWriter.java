@@ -1,16 +1,15 @@
 package io.takhin.cli.record.consume;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.takhin.cli.output.Documents;
 import io.takhin.cli.record.data.ByteSink;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.data.Slice;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Base64;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.dataformat.yaml.YAMLFactory;
 
 /** Writes records as the items of one YAML list, with the members that {@code -o jsonl} has. */
 final class YamlWriter implements RecordWriter {
@@ -20,17 +19,17 @@ final class YamlWriter implements RecordWriter {
     @Override
     public void write(MutableRecord record, ByteSink out) {
         var bytes = new ByteArrayOutputStream();
-        try (var generator = factory.createGenerator(bytes)) {
+        try (var generator = factory.createGenerator(ObjectWriteContext.empty(), bytes)) {
             generator.writeStartArray();
             generator.writeStartObject();
-            generator.writeStringField("topic", record.topic().text());
-            generator.writeNumberField("partition", record.partition());
-            generator.writeNumberField("offset", record.offset());
-            generator.writeNumberField("timestamp", record.timestampMs());
-            generator.writeStringField("timestampType", record.stampedByLog() ? "append" : "create");
+            generator.writeStringProperty("topic", record.topic().text());
+            generator.writeNumberProperty("partition", record.partition());
+            generator.writeNumberProperty("offset", record.offset());
+            generator.writeNumberProperty("timestamp", record.timestampMs());
+            generator.writeStringProperty("timestampType", record.stampedByLog() ? "append" : "create");
             write(generator, "key", record.key());
             write(generator, "value", record.value());
-            generator.writeArrayFieldStart("headers");
+            generator.writeArrayPropertyStart("headers");
             for (int i = 0; i < record.headerCount(); i++) {
                 generator.writeStartArray();
                 var headerName = record.headerName(i);
@@ -45,27 +44,25 @@ final class YamlWriter implements RecordWriter {
             generator.writeEndArray();
             generator.writeEndObject();
             generator.writeEndArray();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         out.put(bytes.toByteArray());
     }
 
-    private static void write(JsonGenerator generator, String name, Slice slice) throws IOException {
-        generator.writeFieldName(name);
+    private static void write(JsonGenerator generator, String name, Slice slice) {
+        generator.writeName(name);
         write(generator, slice);
     }
 
-    private static void write(JsonGenerator generator, Slice slice) throws IOException {
+    private static void write(JsonGenerator generator, Slice slice) {
         if (slice.isNull()) {
             generator.writeNull();
             return;
         }
         generator.writeStartObject();
         if (slice.isUtf8()) {
-            generator.writeStringField("utf8", slice.text());
+            generator.writeStringProperty("utf8", slice.text());
         } else {
-            generator.writeStringField("b64", Base64.getEncoder().encodeToString(slice.copy()));
+            generator.writeStringProperty("b64", Base64.getEncoder().encodeToString(slice.copy()));
         }
         generator.writeEndObject();
     }

@@ -1,23 +1,23 @@
 package io.takhin.cli.record.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamWriteFeature;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.takhin.cli.record.data.BadRecordException;
 import io.takhin.cli.record.data.ByteSink;
 import io.takhin.cli.record.data.Slice;
 import io.takhin.cli.record.data.Utf8;
 import io.takhin.cli.record.data.Window;
+import io.takhin.common.json.Json;
 import io.takhin.common.json.RecordJson;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /** Reads and writes the parts of records as JSON values. */
 public final class JsonText {
@@ -26,33 +26,35 @@ public final class JsonText {
     public static final int INCOMPLETE = -1;
 
     /** The input window limits the size of values. */
-    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
+    private static final JsonFactory FACTORY = Json.settings()
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
             .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-            .streamReadConstraints(StreamReadConstraints.builder()
+            .streamReadConstraints(Json.limits()
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
                     .build())
             .build();
 
+    private static final JsonFactory WITHOUT_DUPLICATES = FACTORY.rebuild()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
     private JsonText() {}
 
-    static JsonGenerator generator(ByteSink out) throws IOException {
-        return FACTORY.createGenerator(out);
+    static JsonGenerator generator(ByteSink out) {
+        return FACTORY.createGenerator(ObjectWriteContext.empty(), out);
     }
 
-    /** A parser whose byte offsets count from {@code start}. */
-    static JsonParser parser(byte[] bytes, int start, int end) throws IOException {
-        return FACTORY.createParser(bytes, start, end - start);
+    /** A parser that refuses duplicate members, and whose byte offsets count from {@code start}. */
+    static JsonParser parser(byte[] bytes, int start, int end) {
+        return WITHOUT_DUPLICATES.createParser(ObjectReadContext.empty(), bytes, start, end - start);
     }
 
     /** Writes UTF-8 as a quoted JSON string. */
     public static void writeString(Slice slice, ByteSink out) {
         try (var json = generator(out)) {
             json.writeUTF8String(slice.array(), slice.offset(), slice.size());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -76,21 +78,19 @@ public final class JsonText {
             case 'f' -> Math.min(start + "false".length(), window.limit());
             default -> Math.max(start + 1, skip(window, start, "+-.0123456789eE"));
         };
-        try (var json = parser(bytes, start, end)) {
+        try (var json = FACTORY.createParser(ObjectReadContext.empty(), bytes, start, end - start)) {
             try {
                 return readValue(json, window, start, into);
-            } catch (JsonProcessingException e) {
+            } catch (JacksonException e) {
                 if (start + json.currentLocation().getByteOffset() >= window.limit()) {
                     return INCOMPLETE;
                 }
                 throw invalid(e, start);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
-    private static int readValue(JsonParser json, Window window, int start, Slice into) throws IOException {
+    private static int readValue(JsonParser json, Window window, int start, Slice into) {
         var first = json.nextToken();
         if (first == JsonToken.VALUE_STRING) {
             into.set(string(json, start));
@@ -119,8 +119,8 @@ public final class JsonText {
     }
 
     /** The parser's current string as UTF-8. A lone surrogate is reported as a malformed record at {@code position}. */
-    static byte[] string(JsonParser json, int position) throws IOException {
-        var text = json.getText();
+    static byte[] string(JsonParser json, int position) {
+        var text = json.getString();
         if (RecordJson.hasLoneSurrogate(text)) {
             throw new BadRecordException(position, "half a surrogate pair");
         }
@@ -135,8 +135,8 @@ public final class JsonText {
     }
 
     /** Translates the failure of a parser that began at an index. */
-    static BadRecordException invalid(JsonProcessingException e, int start) {
+    static BadRecordException invalid(JacksonException e, int start) {
         long offset = e.getLocation() == null ? 0 : Math.max(0, e.getLocation().getByteOffset());
-        return new BadRecordException(start + (int) offset, RecordJson.problem(e));
+        return new BadRecordException(start + (int) offset, Json.problem(e));
     }
 }

@@ -1,18 +1,16 @@
 package io.takhin.cli.record.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.takhin.cli.record.data.BadRecordException;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordReader;
 import io.takhin.cli.record.data.Slice;
 import io.takhin.cli.record.data.Window;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 
 /**
  * Reads records as {@link JsonlWriter} writes them. Unknown members are refused, so that a misspelt name is noticed;
@@ -39,18 +37,16 @@ public final class JsonlReader implements RecordReader {
         int lineEnd = end < 0 ? window.limit() : end;
         JsonText.requireUtf8(window.bytes(), start, lineEnd);
         try (var json = JsonText.parser(window.bytes(), start, lineEnd)) {
-            new Line(json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), start).read(record);
+            new Line(json, start).read(record);
             for (int at = start + (int) json.currentLocation().getByteOffset(); at < lineEnd; at++) {
                 if (" \t\r".indexOf(window.bytes()[at]) < 0) {
                     throw new BadRecordException(at, "expected the end of the line");
                 }
             }
-        } catch (JsonEOFException e) {
+        } catch (UnexpectedEndOfInputException e) {
             throw new BadRecordException(lineEnd, "the line ends within the record");
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw JsonText.invalid(e, start);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         window.position(end < 0 ? lineEnd : lineEnd + 1);
         return true;
@@ -59,10 +55,10 @@ public final class JsonlReader implements RecordReader {
     /** The parser of a line that starts at an index of the window. */
     private record Line(JsonParser json, int start) {
 
-        void read(MutableRecord record) throws IOException {
+        void read(MutableRecord record) {
             boolean valued = false;
             expect(JsonToken.START_OBJECT, "'{'");
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
+            while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 valued |= json.currentName().equals("value");
                 readMember(record);
             }
@@ -71,7 +67,7 @@ public final class JsonlReader implements RecordReader {
             }
         }
 
-        private void readMember(MutableRecord record) throws IOException {
+        private void readMember(MutableRecord record) {
             int at = position();
             switch (json.currentName()) {
                 case "value" -> readBytes(json.nextToken(), record.value());
@@ -98,7 +94,7 @@ public final class JsonlReader implements RecordReader {
             }
         }
 
-        private void readHeaders(MutableRecord record) throws IOException {
+        private void readHeaders(MutableRecord record) {
             record.clearHeaders();
             expect(JsonToken.START_ARRAY, "'['");
             while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -119,13 +115,13 @@ public final class JsonlReader implements RecordReader {
             }
         }
 
-        private void readBytes(JsonToken first, Slice into) throws IOException {
+        private void readBytes(JsonToken first, Slice into) {
             if (first == JsonToken.VALUE_NULL) {
                 into.setNull();
                 return;
             }
             int at = position();
-            var form = first == JsonToken.START_OBJECT ? json.nextFieldName() : null;
+            var form = first == JsonToken.START_OBJECT ? json.nextName() : null;
             if (!"utf8".equals(form) && !"b64".equals(form)) {
                 throw new BadRecordException(at, "expected " + BYTES);
             }
@@ -134,15 +130,15 @@ public final class JsonlReader implements RecordReader {
             expect(JsonToken.END_OBJECT, "'}'");
         }
 
-        private byte[] decoded() throws IOException {
+        private byte[] decoded() {
             try {
-                return Base64.getDecoder().decode(json.getText());
+                return Base64.getDecoder().decode(json.getString());
             } catch (IllegalArgumentException e) {
                 throw new BadRecordException(position(), "invalid base64: " + e.getMessage());
             }
         }
 
-        private long number() throws IOException {
+        private long number() {
             expect(JsonToken.VALUE_NUMBER_INT, "a whole number");
             if (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
                 throw new BadRecordException(position(), "the number is too large");
@@ -150,7 +146,7 @@ public final class JsonlReader implements RecordReader {
             return json.getLongValue();
         }
 
-        private void expect(JsonToken token, String what) throws IOException {
+        private void expect(JsonToken token, String what) {
             if (json.nextToken() != token) {
                 throw expected(what);
             }

@@ -1,12 +1,10 @@
 package io.takhin.cli.record.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.takhin.cli.record.data.ByteSink;
 import io.takhin.cli.record.data.MutableRecord;
 import io.takhin.cli.record.data.RecordWriter;
 import io.takhin.cli.record.data.Slice;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes each record as a line of JSON from which {@link JsonlReader} restores the same record. */
 public final class JsonlWriter implements RecordWriter {
@@ -15,17 +13,17 @@ public final class JsonlWriter implements RecordWriter {
     public void write(MutableRecord record, ByteSink out) {
         try (var json = JsonText.generator(out)) {
             json.writeStartObject();
-            json.writeFieldName("topic");
+            json.writeName("topic");
             writeName(record.topic(), json);
-            json.writeNumberField("partition", record.partition());
-            json.writeNumberField("offset", record.offset());
-            json.writeNumberField("timestamp", record.timestampMs());
-            json.writeStringField("timestampType", record.stampedByLog() ? "append" : "create");
-            json.writeFieldName("key");
+            json.writeNumberProperty("partition", record.partition());
+            json.writeNumberProperty("offset", record.offset());
+            json.writeNumberProperty("timestamp", record.timestampMs());
+            json.writeStringProperty("timestampType", record.stampedByLog() ? "append" : "create");
+            json.writeName("key");
             writeBytes(record.key(), json);
-            json.writeFieldName("value");
+            json.writeName("value");
             writeBytes(record.value(), json);
-            json.writeArrayFieldStart("headers");
+            json.writeArrayPropertyStart("headers");
             for (int i = 0; i < record.headerCount(); i++) {
                 json.writeStartArray();
                 writeName(record.headerName(i), json);
@@ -34,13 +32,11 @@ public final class JsonlWriter implements RecordWriter {
             }
             json.writeEndArray();
             json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         out.put('\n');
     }
 
-    private static void writeName(Slice name, JsonGenerator json) throws IOException {
+    private static void writeName(Slice name, JsonGenerator json) {
         if (name.isUtf8()) {
             json.writeUTF8String(name.array(), name.offset(), name.size());
         } else {
@@ -48,17 +44,17 @@ public final class JsonlWriter implements RecordWriter {
         }
     }
 
-    private static void writeBytes(Slice slice, JsonGenerator json) throws IOException {
+    private static void writeBytes(Slice slice, JsonGenerator json) {
         if (slice.isNull()) {
             json.writeNull();
             return;
         }
         json.writeStartObject();
         if (slice.isUtf8()) {
-            json.writeFieldName("utf8");
+            json.writeName("utf8");
             json.writeUTF8String(slice.array(), slice.offset(), slice.size());
         } else {
-            json.writeFieldName("b64");
+            json.writeName("b64");
             json.writeBinary(slice.array(), slice.offset(), slice.size());
         }
         json.writeEndObject();

@@ -1,7 +1,5 @@
 package io.takhin.schema.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.takhin.common.json.RecordJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,6 +29,8 @@ import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Encodes the JSON that {@link AvroPayloads} prints. It also accepts a union as Avro's JSON encoding has it, and dates
@@ -53,7 +53,7 @@ final class AvroEncoding {
         // A key is usually typed without quotes.
         boolean plain = schema.getType() == Schema.Type.STRING && (json.length == 0 || json[0] != '"');
         var node = plain
-                ? TextNode.valueOf(StandardCharsets.UTF_8
+                ? StringNode.valueOf(StandardCharsets.UTF_8
                         .newDecoder()
                         .decode(ByteBuffer.wrap(json))
                         .toString())
@@ -85,14 +85,14 @@ final class AvroEncoding {
             case LONG -> whole(type, node).orElse(null);
             case FLOAT ->
                 real(node)
-                        .filter(value -> node.isTextual() || Float.isFinite(value.floatValue()))
+                        .filter(value -> node.isString() || Float.isFinite(value.floatValue()))
                         .map(Double::floatValue)
                         .orElse(null);
             case DOUBLE -> real(node).orElse(null);
-            case STRING -> node.isTextual() && isValid(type, node.asText()) ? node.asText() : null;
+            case STRING -> node.isString() && isValid(type, node.asString("")) ? node.asString("") : null;
             case ENUM ->
-                node.isTextual() && type.hasEnumSymbol(node.asText())
-                        ? new GenericData.EnumSymbol(type, node.asText())
+                node.isString() && type.hasEnumSymbol(node.asString(""))
+                        ? new GenericData.EnumSymbol(type, node.asString(""))
                         : null;
             case BYTES -> bytes(type, node).map(ByteBuffer::wrap).orElse(null);
             case FIXED ->
@@ -120,13 +120,13 @@ final class AvroEncoding {
     }
 
     private static Optional<Long> whole(Schema type, JsonNode node) {
-        if (!node.isTextual() || type.getLogicalType() == null) {
+        if (!node.isString() || type.getLogicalType() == null) {
             long day = switch (logicalName(type)) {
                 case "time-millis" -> TimeUnit.DAYS.toMillis(1);
                 case "time-micros" -> TimeUnit.DAYS.toMicros(1);
                 default -> 0;
             };
-            return Optional.of(node.asLong())
+            return Optional.of(node.asLong(0))
                     .filter(value -> node.isIntegralNumber()
                             && node.canConvertToLong()
                             && (day == 0 || (value >= 0 && value < day)));
@@ -134,9 +134,9 @@ final class AvroEncoding {
         try {
             return Optional.ofNullable(
                     switch (type.getLogicalType().getName()) {
-                        case "date" -> LocalDate.parse(node.asText()).toEpochDay();
-                        case "timestamp-millis" -> since1970(node.asText(), TimeUnit.MILLISECONDS);
-                        case "timestamp-micros" -> since1970(node.asText(), TimeUnit.MICROSECONDS);
+                        case "date" -> LocalDate.parse(node.asString("")).toEpochDay();
+                        case "timestamp-millis" -> since1970(node.asString(""), TimeUnit.MILLISECONDS);
+                        case "timestamp-micros" -> since1970(node.asString(""), TimeUnit.MICROSECONDS);
                         default -> null;
                     });
         } catch (DateTimeParseException e) {
@@ -152,22 +152,22 @@ final class AvroEncoding {
 
     private static Optional<Double> real(JsonNode node) {
         return node.isNumber()
-                ? Optional.of(node.asDouble()).filter(Double::isFinite)
-                : Optional.ofNullable(node.textValue())
+                ? Optional.of(node.numberValue().doubleValue()).filter(Double::isFinite)
+                : Optional.ofNullable(node.stringValue(null))
                         .filter(NOT_FINITE::contains)
                         .map(Double::valueOf);
     }
 
     private static Optional<byte[]> bytes(Schema type, JsonNode node) {
         if (!(type.getLogicalType() instanceof LogicalTypes.Decimal decimal)) {
-            return Optional.ofNullable(node.textValue())
+            return Optional.ofNullable(node.stringValue(null))
                     .filter(text -> text.chars().allMatch(each -> each <= 0xFF))
                     .map(text -> text.getBytes(StandardCharsets.ISO_8859_1));
         }
-        if (!node.isNumber() && !node.asText().matches("-?[0-9]{1,300}([.][0-9]{1,300})?")) {
+        if (!node.isNumber() && !node.asString("").matches("-?[0-9]{1,300}([.][0-9]{1,300})?")) {
             return Optional.empty();
         }
-        var number = (node.isNumber() ? node.decimalValue() : new BigDecimal(node.asText())).stripTrailingZeros();
+        var number = (node.isNumber() ? node.decimalValue() : new BigDecimal(node.asString(""))).stripTrailingZeros();
         if (number.scale() > decimal.getScale()
                 || (number.signum() != 0
                         && (long) number.precision() - number.scale() > decimal.getPrecision() - decimal.getScale())) {
@@ -227,7 +227,7 @@ final class AvroEncoding {
                         .filter(type -> node.size() == 1 && node.has(type.getName()))
                         .findFirst());
         if (named.isPresent() && AvroUnions.needsName(union)) {
-            return datum(named.get(), node.elements().next(), path);
+            return datum(named.get(), node.values().iterator().next(), path);
         }
         var matching = new LinkedHashMap<String, @Nullable Object>();
         IllegalArgumentException failure = null;
@@ -246,7 +246,7 @@ final class AvroEncoding {
             return matching.values().iterator().next();
         }
         if (named.isPresent()) {
-            return datum(named.get(), node.elements().next(), path);
+            return datum(named.get(), node.values().iterator().next(), path);
         }
         throw failure != null && branches.size() == 1
                 ? failure

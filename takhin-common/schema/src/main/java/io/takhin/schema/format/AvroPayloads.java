@@ -1,8 +1,5 @@
 package io.takhin.schema.format;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.filter.FilteringGeneratorDelegate;
-import com.fasterxml.jackson.core.filter.TokenFilter;
 import java.io.IOException;
 import java.io.Writer;
 import java.math.BigDecimal;
@@ -16,6 +13,9 @@ import org.apache.avro.Schema;
 import org.apache.avro.io.BinaryDecoder;
 import org.apache.avro.io.DecoderFactory;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.filter.FilteringGeneratorDelegate;
+import tools.jackson.core.filter.TokenFilter;
 
 /**
  * Avro's binary encoding, as plain JSON: a union is its value unless that is ambiguous, a decimal is a number, and
@@ -110,7 +110,7 @@ final class AvroPayloads extends PayloadFormat {
                 return;
             }
             out.writeStartObject();
-            out.writeFieldName(type.getFullName());
+            out.writeName(type.getFullName());
             value(type, depth + 1);
             out.writeEndObject();
         }
@@ -118,7 +118,7 @@ final class AvroPayloads extends PayloadFormat {
         private void fields(Schema type, int depth) throws IOException {
             out.writeStartObject();
             for (var field : type.getFields()) {
-                out.writeFieldName(field.name());
+                out.writeName(field.name());
                 value(field.schema(), depth + 1);
             }
             out.writeEndObject();
@@ -135,7 +135,7 @@ final class AvroPayloads extends PayloadFormat {
         private void entries(Schema type, int depth) throws IOException {
             out.writeStartObject();
             for (long left = in.readMapStart(); left > 0; left = left > 1 ? left - 1 : in.mapNext()) {
-                out.writeFieldName(string());
+                out.writeName(string());
                 value(type.getValueType(), depth + 1);
             }
             out.writeEndObject();
@@ -180,7 +180,7 @@ final class AvroPayloads extends PayloadFormat {
     /** A generator that writes nothing. */
     private static final class Discarded extends FilteringGeneratorDelegate {
 
-        Discarded() throws IOException {
+        Discarded() {
             super(
                     PayloadJson.MAPPER.createGenerator(Writer.nullWriter()),
                     null,

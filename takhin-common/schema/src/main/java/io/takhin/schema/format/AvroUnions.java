@@ -1,10 +1,10 @@
 package io.takhin.schema.format;
 
-import com.fasterxml.jackson.databind.node.JsonNodeType;
 import java.util.EnumSet;
 import java.util.List;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
+import tools.jackson.databind.node.JsonNodeType;
 
 /** Decides how the value of a union is written in JSON. */
 final class AvroUnions {

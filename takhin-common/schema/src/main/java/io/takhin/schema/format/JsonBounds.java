@@ -2,10 +2,10 @@ package io.takhin.schema.format;
 
 import static io.takhin.schema.format.Incompatibility.problem;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** Compares the keywords of two JSON schemas that bound numbers and sizes. */
 final class JsonBounds {
@@ -16,14 +16,20 @@ final class JsonBounds {
 
     static List<Incompatibility> counts(String of, JsonNode reader, JsonNode writer, String path) {
         var problems = new ArrayList<Incompatibility>();
-        if (reader.path("min" + of).asDouble(0) > writer.path("min" + of).asDouble(0)) {
+        if (count(reader, "min" + of, 0) > count(writer, "min" + of, 0)) {
             problems.addAll(problem(path, "LIMIT_NARROWED", "the reader has a higher min" + of));
         }
-        if (reader.path("max" + of).asDouble(Double.MAX_VALUE)
-                < writer.path("max" + of).asDouble(Double.MAX_VALUE)) {
+        if (count(reader, "max" + of, Double.MAX_VALUE) < count(writer, "max" + of, Double.MAX_VALUE)) {
             problems.addAll(problem(path, "LIMIT_NARROWED", "the reader has a lower max" + of));
         }
         return problems;
+    }
+
+    /** The value of a keyword such as {@code maxItems}; infinite if it is beyond a double. */
+    static double count(JsonNode schema, String keyword, double otherwise) {
+        return schema.path(keyword).isNumber()
+                ? schema.get(keyword).numberValue().doubleValue()
+                : otherwise;
     }
 
     /** A lower limit of numbers. An upper limit is one of the negated numbers. */
@@ -34,7 +40,7 @@ final class JsonBounds {
             var exclusive = schema.path(exclusiveKeyword);
             if (schema.path(keyword).isNumber()) {
                 // In draft 4 the second keyword is a flag.
-                bounds.add(new Bound(signed(schema.get(keyword), sign), exclusive.booleanValue()));
+                bounds.add(new Bound(signed(schema.get(keyword), sign), exclusive.booleanValue(false)));
             }
             if (exclusive.isNumber()) {
                 bounds.add(new Bound(signed(exclusive, sign), true));

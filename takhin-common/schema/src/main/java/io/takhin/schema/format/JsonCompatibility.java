@@ -2,8 +2,6 @@ package io.takhin.schema.format;
 
 import static io.takhin.schema.format.Incompatibility.problem;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.google.re2j.Pattern;
 import io.takhin.common.config.Limit;
 import java.util.ArrayList;
@@ -20,6 +18,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
 
 /**
  * Decides whether a reader's JSON Schema accepts every value that a writer's accepts. Where that can't be shown, the
@@ -223,8 +223,15 @@ final class JsonCompatibility {
                         .isPresent());
     }
 
+    /** Equal for values that JSON Schema counts as equal, such as {@code [1.0]} and {@code [1.00]}. */
     private static Object key(JsonNode value) {
-        return value.isNumber() ? value.decimalValue().stripTrailingZeros() : value;
+        return switch (value.getNodeType()) {
+            case NUMBER -> value.decimalValue().stripTrailingZeros();
+            case ARRAY -> value.valueStream().map(JsonCompatibility::key).toList();
+            case OBJECT ->
+                value.propertyStream().collect(Collectors.toMap(Map.Entry::getKey, each -> key(each.getValue())));
+            default -> value;
+        };
     }
 
     /** Compares the reader's own keywords with those of the writer, for values of one kind. */
@@ -285,7 +292,10 @@ final class JsonCompatibility {
     /** Whether two parts of the schemas are equal, including what they refer to. */
     private boolean isSame(JsonNode reader, JsonNode writer, Set<Pair> visited) {
         step();
-        if (!reader.isContainerNode() || reader.getNodeType() != writer.getNodeType()) {
+        if (reader.getNodeType() != writer.getNodeType()) {
+            return false;
+        }
+        if (!reader.isContainer()) {
             return key(reader).equals(key(writer));
         }
         if (reader.size() != writer.size()) {
@@ -311,12 +321,12 @@ final class JsonCompatibility {
 
     private List<Incompatibility> arrays(JsonNode reader, JsonNode writer, String path) {
         var problems = new ArrayList<>(JsonBounds.counts("Items", reader, writer, path));
-        if (reader.path("uniqueItems").booleanValue()
-                && !writer.path("uniqueItems").booleanValue()) {
+        if (reader.path("uniqueItems").booleanValue(false)
+                && !writer.path("uniqueItems").booleanValue(false)) {
             problems.addAll(problem(path, "UNIQUE_ITEMS_ADDED", "only the reader requires unique items"));
         }
         int tuple = Math.max(tuple(reader).size(), tuple(writer).size());
-        for (int i = 0; i <= tuple && i < writer.path("maxItems").asDouble(Double.MAX_VALUE); i++) {
+        for (int i = 0; i <= tuple && i < JsonBounds.count(writer, "maxItems", Double.MAX_VALUE); i++) {
             problems.addAll(compare(item(reader, i), item(writer, i), path + "/" + (i < tuple ? i : "items")));
         }
         return problems;
@@ -338,10 +348,12 @@ final class JsonCompatibility {
 
     private List<Incompatibility> objects(JsonNode reader, JsonNode writer, String path) {
         var problems = new ArrayList<>(JsonBounds.counts("Properties", reader, writer, path));
-        var required =
-                writer.path("required").valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+        var required = writer.path("required")
+                .valueStream()
+                .map(each -> each.asString(""))
+                .collect(Collectors.toSet());
         for (var each : reader.path("required")) {
-            var name = each.asText();
+            var name = each.asString("");
             if (!required.contains(name)
                     && !reader.path("properties").path(name).has("default")) {
                 problems.addAll(problem(
@@ -351,8 +363,8 @@ final class JsonCompatibility {
             }
         }
         var names = new LinkedHashSet<String>();
-        reader.path("properties").fieldNames().forEachRemaining(names::add);
-        writer.path("properties").fieldNames().forEachRemaining(names::add);
+        reader.path("properties").propertyNames().forEach(names::add);
+        writer.path("properties").propertyNames().forEach(names::add);
         names.forEach(name -> problems.addAll(property(reader, writer, name, path + "/" + name)));
         problems.addAll(otherProperties(reader, writer, path));
         if (reader.has("propertyNames")) {

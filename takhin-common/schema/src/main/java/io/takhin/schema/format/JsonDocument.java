@@ -1,10 +1,5 @@
 package io.takhin.schema.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.SpecificationVersion;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -22,6 +17,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.DecimalNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A JSON Schema prepared for comparisons: each {@code $ref} is resolved, and the keywords that its draft ignores are
@@ -113,7 +113,7 @@ final class JsonDocument {
         index(root, "");
         while (!unresolved.isEmpty()) {
             var node = unresolved.removeFirst();
-            targets.put(node, resolve(node.path("$ref").asText(), Objects.requireNonNull(bases.get(node))));
+            targets.put(node, resolve(node.path("$ref").asString(""), Objects.requireNonNull(bases.get(node))));
         }
         bases.keySet()
                 .forEach(node -> ADDED.forEach((since, keywords) -> {
@@ -188,7 +188,7 @@ final class JsonDocument {
 
     private String id(JsonNode node) {
         var id = node.path(draft == SpecificationVersion.DRAFT_4 ? "id" : "$id");
-        return id.isTextual() ? id.asText() : "";
+        return id.isString() ? id.asString("") : "";
     }
 
     private void index(JsonNode node, String outer) {
@@ -205,11 +205,11 @@ final class JsonDocument {
             resources.put(id.startsWith("#") ? base + id : base, node);
         }
         for (var keyword : List.of("$anchor", "$dynamicAnchor")) {
-            if (node.path(keyword).isTextual()) {
-                resources.put(base + "#" + node.path(keyword).asText(), node);
+            if (node.path(keyword).isString()) {
+                resources.put(base + "#" + node.path(keyword).asString(""), node);
             }
         }
-        if (node.path("$ref").isTextual()) {
+        if (node.path("$ref").isString()) {
             unresolved.add(node);
         }
         WITH_SCHEMAS.forEach(keyword -> index(node.path(keyword), base));
@@ -254,7 +254,7 @@ final class JsonDocument {
         for (int hops = 0; node != null; hops++) {
             if (hops > ParsedSchema.DEPTH_MAX) {
                 throw new InvalidSchemaException(
-                        "$ref \"" + start.path("$ref").asText() + "\" only leads to further references");
+                        "$ref \"" + start.path("$ref").asString("") + "\" only leads to further references");
             }
             node = targets.get(node);
         }

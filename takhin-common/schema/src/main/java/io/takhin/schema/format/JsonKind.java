@@ -1,11 +1,11 @@
 package io.takhin.schema.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /** Disjoint kinds of JSON values. The type {@code number} consists of integers and fractions. */
 enum JsonKind {
@@ -25,8 +25,9 @@ enum JsonKind {
         var kinds = EnumSet.allOf(JsonKind.class);
         var type = schema.path("type");
         if (!type.isMissingNode()) {
-            var names =
-                    type.isArray() ? type.valueStream().map(JsonNode::asText).toList() : List.of(type.asText());
+            var names = type.isArray()
+                    ? type.valueStream().map(each -> each.asString("")).toList()
+                    : List.of(type.asString(""));
             kinds.removeIf(kind -> !names.contains(kind.typeName()) && !(kind == INTEGER && names.contains("number")));
         }
         values(schema)

@@ -1,6 +1,5 @@
 package io.takhin.schema.format;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** JSON that a JSON Schema describes. Formats such as {@code email} are not checked. */
 final class JsonPayloads extends PayloadFormat {
@@ -115,7 +115,7 @@ final class JsonPayloads extends PayloadFormat {
                 validation.run();
                 found = List.copyOf(getErrors());
                 setErrors(outer);
-                if (value.isContainerNode() && remembered++ < REMEMBERED_MAX) {
+                if (value.isContainer() && remembered++ < REMEMBERED_MAX) {
                     known.put(value, found);
                 }
             }
@@ -138,7 +138,7 @@ final class JsonPayloads extends PayloadFormat {
             return new RefValidator(location, reference, parent, context) {
                 @Override
                 public void validate(ExecutionContext run, JsonNode value, JsonNode root, NodePath path) {
-                    ((Run) run).once(reference.asText(), value, () -> super.validate(run, value, root, path));
+                    ((Run) run).once(reference.asString(""), value, () -> super.validate(run, value, root, path));
                 }
             };
         }

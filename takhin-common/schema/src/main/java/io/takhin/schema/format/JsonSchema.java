@@ -31,7 +31,7 @@ public final class JsonSchema implements ParsedSchema {
 
     static JsonSchema parse(String source, Map<String, ParsedSchema> references) {
         var root = JsonText.read(source);
-        var draft = draft(root.path("$schema").asText());
+        var draft = draft(root.path("$schema").asString(""));
         var errors = META_SCHEMAS
                 .computeIfAbsent(draft, JsonSchema::metaSchema)
                 .validate(

@@ -1,8 +1,7 @@
 package io.takhin.schema.format;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.takhin.common.config.Limit;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.json.Json;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.Writer;
@@ -10,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /**
  * Reads and writes the payloads of one schema: the bytes after its id. No size in a payload is trusted. Methods throw
@@ -79,8 +79,8 @@ public abstract sealed class PayloadFormat permits AvroPayloads, ProtobufPayload
     private static <T> T guarded(Callable<T> work) {
         try {
             return work.call();
-        } catch (JsonProcessingException e) {
-            throw mismatch("invalid JSON: " + RecordJson.problem(e), e);
+        } catch (JacksonException e) {
+            throw mismatch("invalid JSON: " + Json.problem(e), e);
         } catch (EOFException e) {
             throw mismatch("it ends too early", e);
         } catch (Exception e) {

@@ -1,20 +1,19 @@
 package io.takhin.schema.format;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.StreamWriteFeature;
-import com.fasterxml.jackson.core.util.JsonParserDelegate;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.takhin.common.config.Limit;
-import java.io.IOException;
+import io.takhin.common.json.Json;
 import java.io.Writer;
 import java.math.BigDecimal;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonParserDelegate;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Reads and writes the JSON of keys and values. Numbers keep their digits. */
 final class PayloadJson {
@@ -29,25 +28,25 @@ final class PayloadJson {
             value = "it counts as not matching its schema")
     private static final int EXPONENT_MAX = 1000;
 
-    static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+    static final JsonMapper MAPPER = JsonMapper.builder(Json.settings()
                     .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                     .disable(JsonFactory.Feature.CHARSET_DETECTION)
-                    .streamReadConstraints(StreamReadConstraints.builder()
+                    .streamReadConstraints(Json.limits()
                             .maxNestingDepth(PayloadFormat.DEPTH_MAX)
                             .maxTokenCount(TOKENS_MAX)
                             .build())
                     .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .nodeFactory(new JsonNodes())
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .build();
 
     private static final JsonFactory STREAMS =
-            JsonFactory.builder().disable(JsonFactory.Feature.CHARSET_DETECTION).build();
+            Json.settings().disable(JsonFactory.Feature.CHARSET_DETECTION).build();
 
     private PayloadJson() {}
 
-    static JsonNode read(byte[] bytes, int offset) throws IOException {
+    static JsonNode read(byte[] bytes, int offset) {
         try (var parser = new Numbers(MAPPER.createParser(bytes, offset, bytes.length - offset))) {
             JsonNode node = MAPPER.readTree(parser);
             if (node == null) {
@@ -72,31 +71,31 @@ final class PayloadJson {
         }
 
         @Override
-        public BigDecimal getDecimalValue() throws IOException {
+        public BigDecimal getDecimalValue() {
             return bounded(super.getDecimalValue());
         }
 
         /** Whether Jackson has to keep the number as a double: a BigDecimal has no negative zero. */
         @Override
-        public boolean isNaN() throws IOException {
-            return getText().startsWith("-0") && getText().matches("-0[.]0+");
+        public boolean isNaN() {
+            return getString().startsWith("-0") && getString().matches("-0[.]0+");
         }
     }
 
     /** Copies one JSON value without white space and without needless escapes. */
-    static void compact(byte[] bytes, int offset, Writer out) throws IOException {
-        try (var in = STREAMS.createParser(bytes, offset, bytes.length - offset);
-                var json = STREAMS.createGenerator(out)) {
+    static void compact(byte[] bytes, int offset, Writer out) {
+        try (var in = STREAMS.createParser(ObjectReadContext.empty(), bytes, offset, bytes.length - offset);
+                var json = STREAMS.createGenerator(ObjectWriteContext.empty(), out)) {
             do {
                 var token = in.nextToken();
                 if (token == null) {
                     throw new IllegalArgumentException("it is empty instead of JSON");
                 } else if (token.isNumeric()) {
-                    json.writeNumber(in.getText());
+                    json.writeNumber(in.getString());
                 } else {
                     json.copyCurrentEvent(in);
                 }
-            } while (!in.getParsingContext().inRoot());
+            } while (!in.streamReadContext().inRoot());
             if (in.nextToken() != null) {
                 throw new IllegalArgumentException("it has more than one JSON value");
             }

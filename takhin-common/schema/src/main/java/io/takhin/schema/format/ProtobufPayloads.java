@@ -1,6 +1,5 @@
 package io.takhin.schema.format;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.CodedInputStream;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Protobuf messages, in the JSON mapping of proto3. A payload starts with the path to its message type in the file: a
@@ -199,7 +199,7 @@ final class ProtobufPayloads extends PayloadFormat {
             // The library's own parser accepts malformed JSON, and ignores what follows the first value.
             var tree = PayloadJson.read(json, 0);
             var type = tree instanceof ObjectNode object && object.has(TYPE)
-                    ? named(object.remove(TYPE).asText())
+                    ? named(object.remove(TYPE).asString(""))
                     : usual;
             if (message != null && !type.equals(usual)) {
                 throw new IllegalArgumentException("it is a " + type.getFullName() + ", not a " + usual.getFullName());

@@ -230,6 +230,19 @@ class PayloadFormatTest {
     }
 
     @Test
+    void comparesIntegersBeyondALongWithTheirBounds() {
+        var format = parse(SchemaType.JSON, "{'type':'integer','minimum':0,'maxLength':1e30}")
+                .payloads();
+
+        format.check(bytes("1e19"), 0);
+        assertRefused("minimum", () -> format.check(bytes("-1e19"), 0));
+        assertRefused("more than one value", () -> format.check(bytes("1 2"), 0));
+        assertRefused(
+                "expected long",
+                () -> parse(SchemaType.AVRO, "'long'").payloads().encoder(null).apply(bytes("1e19")));
+    }
+
+    @Test
     void validatesJsonWithItsReferences() {
         var item = parse(
                 SchemaType.JSON,

@@ -1,8 +1,5 @@
 package io.takhin.daemon.browser;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A connection to a browser by the DevTools protocol: commands with replies, and events of sessions, each of which is
@@ -27,7 +27,7 @@ final class DevTools implements WebSocket.Listener, AutoCloseable {
     /** Long, because several tests may share the CPUs. */
     static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(2);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final JsonMapper JSON = new JsonMapper();
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final AtomicInteger lastId = new AtomicInteger();
@@ -108,20 +108,20 @@ final class DevTools implements WebSocket.Listener, AutoCloseable {
         JsonNode received;
         try {
             received = JSON.readTree(text);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("no JSON: " + text, e);
         }
         if (!received.has("id")) {
-            var listener = listeners.get(received.path("sessionId").asText());
+            var listener = listeners.get(received.path("sessionId").asString());
             if (listener != null) {
-                listener.accept(received.path("method").asText(), received.path("params"));
+                listener.accept(received.path("method").asString(), received.path("params"));
             }
             return;
         }
         var reply = replies.remove(received.path("id").asInt());
         if (received.has("error")) {
             reply.completeExceptionally(
-                    new IOException(received.path("error").path("message").asText()));
+                    new IOException(received.path("error").path("message").asString()));
         } else {
             reply.complete(received.path("result"));
         }

@@ -1,9 +1,9 @@
 package io.takhin.daemon.browser;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What should not happen in a tab: errors, warnings and exceptions of its scripts, violations of its
@@ -28,30 +28,30 @@ final class Incidents {
                 add("exception: "
                         + details.path("exception")
                                 .path("description")
-                                .asText(details.path("text").asText()));
+                                .asString(details.path("text").asString()));
             }
             case "Runtime.consoleAPICalled" -> {
-                var type = parameters.path("type").asText();
+                var type = parameters.path("type").asString();
                 if (List.of("error", "warning", "assert").contains(type)) {
                     add("console " + type + ": " + parameters.path("args"));
                 }
             }
             case "Log.entryAdded" -> {
                 var entry = parameters.path("entry");
-                if (List.of("error", "warning").contains(entry.path("level").asText())) {
-                    add(entry.path("source").asText() + ": "
-                            + entry.path("text").asText() + " "
-                            + entry.path("url").asText());
+                if (List.of("error", "warning").contains(entry.path("level").asString())) {
+                    add(entry.path("source").asString() + ": "
+                            + entry.path("text").asString() + " "
+                            + entry.path("url").asString());
                 }
             }
             case "Network.requestWillBeSent" -> {
-                var url = parameters.path("request").path("url").asText();
+                var url = parameters.path("request").path("url").asString();
                 if (isElsewhere(url)) {
                     add("request to another host: " + url);
                 }
             }
             case "Page.javascriptDialogOpening" ->
-                add("dialog: " + parameters.path("message").asText());
+                add("dialog: " + parameters.path("message").asString());
             default -> {}
         }
     }

@@ -1,7 +1,5 @@
 package io.takhin.daemon.browser;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +9,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /** A tab of a browser. Used by one thread. */
 public final class Tab implements AutoCloseable {
@@ -48,14 +48,14 @@ public final class Tab implements AutoCloseable {
                     session,
                     "Fetch.continueRequest",
                     "requestId",
-                    parameters.path("requestId").asText());
+                    parameters.path("requestId").asString());
         } else if (event.equals("Fetch.authRequired")) {
             prompts.incrementAndGet();
             var _ = tools.send(
                     session,
                     "Fetch.continueWithAuth",
                     "requestId",
-                    parameters.path("requestId").asText(),
+                    parameters.path("requestId").asString(),
                     "authChallengeResponse",
                     credentials);
         }
@@ -71,7 +71,7 @@ public final class Tab implements AutoCloseable {
         incidents.expect(URI.create(url).getRawAuthority());
         var error = tools.call(session, "Page.navigate", "url", url).path("errorText");
         if (!error.isMissingNode()) {
-            throw new IllegalStateException(url + ": " + error.asText());
+            throw new IllegalStateException(url + ": " + error.asString());
         }
     }
 
@@ -82,7 +82,7 @@ public final class Tab implements AutoCloseable {
         var failure = reply.path("exceptionDetails");
         if (!failure.isMissingNode()) {
             throw new IllegalStateException(expression + ": "
-                    + failure.path("exception").path("description").asText(failure.toString()));
+                    + failure.path("exception").path("description").asString(failure.toString()));
         }
         return reply.path("result").path("value");
     }
@@ -91,13 +91,13 @@ public final class Tab implements AutoCloseable {
     public List<String> texts(String selector) {
         var texts = new ArrayList<String>();
         evaluate("[...document.querySelectorAll(" + quoted(selector) + ")].map(element => element.innerText.trim())")
-                .forEach(text -> texts.add(text.asText()));
+                .forEach(text -> texts.add(text.asString()));
         return texts;
     }
 
     /** A string literal of JavaScript. */
     public static String quoted(String text) {
-        return TextNode.valueOf(text).toString();
+        return StringNode.valueOf(text).toString();
     }
 
     /** Waits until an expression is true. A document that is being replaced has no true expressions. */
@@ -108,7 +108,7 @@ public final class Tab implements AutoCloseable {
                 throw new AssertionError("timed out after " + DevTools.AWAIT_TIMEOUT + " waiting for " + expression
                         + "\nincidents: " + incidents.take() + "\npage at "
                         + evaluate("location.href + '\\n' + document.body.innerText")
-                                .asText());
+                                .asString());
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         }
@@ -252,7 +252,7 @@ public final class Tab implements AutoCloseable {
         return Base64.getDecoder()
                 .decode(tools.call(session, "Page.captureScreenshot", "format", "png")
                         .path("data")
-                        .asText());
+                        .asString());
     }
 
     @Override

@@ -79,7 +79,7 @@ class FaultPointIT {
     }
 
     /**
-     * Runs the victim until it reaches a point. Ratis 3.3.0 can stop a group while the leader repeatedly notifies it of
+     * Runs the victim until it reaches a point. Ratis 3.3.1 can stop a group while the leader repeatedly notifies it of
      * a snapshot: each time it briefly drops the group's configuration (SnapshotInstallationHandler), and an election
      * that starts at that moment finds none. The process then ends and is restarted by its supervisor.
      */

@@ -1,8 +1,7 @@
 package io.takhin.daemon.mirror;
 
-import com.fasterxml.jackson.core.JsonToken;
 import io.takhin.common.admin.mirror.MirrorSource;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.json.Json;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.HttpURLConnection;
@@ -23,6 +22,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
 
 /**
  * Gets the OAuth tokens for a node's connections to sources. No error contains a secret. Thread-safe.
@@ -114,14 +115,14 @@ public final class SourceTokens {
     }
 
     private static Optional<String> accessToken(byte[] json) {
-        try (var in = RecordJson.factory().createParser(json)) {
+        try (var in = Json.parser(json, 0, json.length)) {
             for (var next = in.nextToken(); next != null; next = in.nextToken()) {
                 if (next == JsonToken.VALUE_STRING && "access_token".equals(in.currentName())) {
-                    return Optional.of(in.getText());
+                    return Optional.of(in.getString());
                 }
             }
             return Optional.empty();
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             // The exception is dropped, because its message would quote the response.
             return Optional.empty();
         }

@@ -21,7 +21,7 @@ import org.apache.ratis.util.FileUtils;
  * the same on all of them and therefore counts as committed, like the initial entries of etcd.
  *
  * <p>Without this entry, a group can get stuck if its first leader is deposed before any follower has the leader's
- * first entry. A follower of Ratis 3.3.0 that receives a request without a previous entry treats its own entry at index
+ * first entry. A follower of Ratis 3.3.1 that receives a request without a previous entry treats its own entry at index
  * 0 as committed ({@code ServerImplUtils.effectiveCommitIndex}), and refuses the new leader's entry forever.
  */
 public final class RaftGroupSeed {

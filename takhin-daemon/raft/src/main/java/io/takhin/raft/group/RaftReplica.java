@@ -183,7 +183,7 @@ public interface RaftReplica {
      * Returns when the new membership is committed. If nothing changes, returns when the leader confirms that no change
      * is in progress. Blocks.
      *
-     * <p>At most one voter may differ. A new leader of Ratis 3.3.0 leaves a joint configuration before that is
+     * <p>At most one voter may differ. A new leader of Ratis 3.3.1 leaves a joint configuration before that is
      * committed, which is safe only if all majorities of the old and the new voters overlap (Raft dissertation §4.1).
      *
      * @throws IOException if the group has other members, is already changing, or did not answer in time; the change

@@ -11,7 +11,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** The settings of Ratis 3.3.0, each with the reason for its value. All others have Ratis's defaults. */
+/** The settings of Ratis 3.3.1, each with the reason for its value. All others have Ratis's defaults. */
 public final class RaftSettings {
 
     /** Maximum size of an entry. A larger one is replicated in parts, see {@link io.takhin.raft.apply.EntryParts}. */

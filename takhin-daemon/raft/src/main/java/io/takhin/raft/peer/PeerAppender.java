@@ -215,20 +215,6 @@ final class PeerAppender extends LogAppenderBase implements Heartbeats.Sender {
         }
     }
 
-    /**
-     * Whether to notify the follower that it must install a snapshot. A follower whose snapshot ends right before the
-     * leader's log needs only entries, but Ratis 3.3.0 would notify it about that snapshot forever (RATIS-2500).
-     */
-    @Override
-    public boolean shouldInstallSnapshot(boolean notification) {
-        var follower = getFollower();
-        long next = follower.getNextIndex();
-        boolean continues = follower.hasAttemptedToInstallSnapshot()
-                && next == follower.getSnapshotIndex() + 1
-                && next == getRaftLog().getStartIndex();
-        return !continues && super.shouldInstallSnapshot(notification);
-    }
-
     /** Sends what is due; returns the time until the next request is due, in ns. */
     private long step() throws IOException {
         sending.lock();

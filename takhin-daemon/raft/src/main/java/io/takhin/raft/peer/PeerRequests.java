@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes peers' requests to the Raft server if its {@link LogGuard} allows that, and works around five problems of
- * Ratis 3.3.0. Thread-safe.
+ * Ratis 3.3.1. Thread-safe.
  *
  * <p><b>Candidates that can't lead.</b> A node that was just started does not serve clients yet. While other voters do,
  * it fails the pre-vote, so that one of them is elected. After two seconds without a leader it passes, because it may

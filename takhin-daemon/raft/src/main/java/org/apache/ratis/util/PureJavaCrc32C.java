@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Replaces Ratis's class of this name with the JDK's implementation of the same checksum (CRC-32C, RFC 3720 appendix
- * B.4), which uses the CPU's instructions. Ratis 3.3.0 computes it with tables, which took a fifth of the CPU time
+ * B.4), which uses the CPU's instructions. Ratis 3.3.1 computes it with tables, which took a fifth of the CPU time
  * under load (docs/adr/0020-raft-log-files.md).
  */
 @NullMarked

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.opentelemetry.proto.metrics.v1.MetricsProto;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Real .proto files register with their references, and are the same schema when they come back as a descriptor. */
 class ProtobufCorpusTest {
@@ -72,7 +72,7 @@ class ProtobufCorpusTest {
                         .toString()
                         .replaceAll(" *json_name: .*\n", ""),
                 FileDescriptorProto.parseFrom(Base64.getDecoder()
-                                .decode(serialized.get("schema").asText()))
+                                .decode(serialized.get("schema").asString()))
                         .toString());
         for (var imported : expected.getDependencies()) {
             assertDescriptor(imported);

@@ -1,8 +1,5 @@
 package io.takhin.daemon.registry;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.takhin.common.error.Applied;
 import io.takhin.common.security.Acl.Operation;
 import io.takhin.common.security.Acl.ResourceType;
@@ -11,17 +8,18 @@ import io.takhin.daemon.port.security.AccessControl;
 import io.takhin.daemon.port.security.AuditTrail;
 import io.takhin.daemon.port.security.Caller;
 import io.takhin.daemon.registry.rest.RestApi;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The registry of one node, without HTTP. Bodies have single quotes in place of double ones. */
 final class RegistryNode implements AccessControl, AuditTrail, AutoCloseable {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final JsonMapper JSON = new JsonMapper();
 
     final List<String> audited = new ArrayList<>();
 
@@ -49,11 +47,7 @@ final class RegistryNode implements AccessControl, AuditTrail, AutoCloseable {
     }
 
     JsonNode json(String line, String body) {
-        try {
-            return JSON.readTree(send(line, body).body());
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.readTree(send(line, body).body());
     }
 
     /** The response with single quotes and without GUIDs, or the code of an error. */

@@ -1,18 +1,18 @@
 package io.takhin.daemon.admin.search;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
+import io.takhin.common.json.Json;
 import io.takhin.common.schema.SchemaId;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.internals.ByteBufferInputStream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /** Matches JSON in which a field has a given value. Anything but JSON does not match. */
 final class JsonField implements Condition {
@@ -21,11 +21,10 @@ final class JsonField implements Condition {
      * The parser factory. Strings are read only where they are compared, and one above the length limit can't equal the
      * value.
      */
-    private static final JsonFactory JSON = new JsonFactoryBuilder()
+    private static final JsonFactory JSON = Json.settings()
             // Python writes NaN and Infinity by default.
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxStringLength(1 << 20).build())
+            .streamReadConstraints(Json.limits().maxStringLength(1 << 20).build())
             .build();
 
     /** One element of an array, or all of them. */
@@ -89,9 +88,9 @@ final class JsonField implements Condition {
         if (json.limit() > SchemaId.PREFIX_BYTES && json.get(0) == 0) {
             json.position(SchemaId.PREFIX_BYTES);
         }
-        try (var parser = JSON.createParser(new ByteBufferInputStream(json))) {
+        try (var parser = JSON.createParser(ObjectReadContext.empty(), new ByteBufferInputStream(json))) {
             return parser.nextToken() != null && finds(parser, 0);
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return false;
         }
     }
@@ -100,18 +99,18 @@ final class JsonField implements Condition {
      * Searches the value at the parser's position for the path from index {@code at} on, and consumes it unless it
      * matches. Jackson limits the depth.
      */
-    private boolean finds(JsonParser parser, int at) throws IOException {
+    private boolean finds(JsonParser parser, int at) {
         if (parser.isExpectedStartArrayToken()) {
             return findsInArray(parser, at);
         }
         if (!parser.isExpectedStartObjectToken()) {
             return at == path.length()
-                    && (parser.getText().equals(value)
-                            || parser.getText().equals(unquoted)
+                    && (parser.getString().equals(value)
+                            || parser.getString().equals(unquoted)
                             || (parser.currentToken().isNumeric()
-                                    && shortest(parser.getText()).equals(shortest(value))));
+                                    && shortest(parser.getString()).equals(shortest(value))));
         }
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             var name = parser.currentName();
             parser.nextToken();
             // Names can contain dots themselves.
@@ -125,7 +124,7 @@ final class JsonField implements Condition {
         return false;
     }
 
-    private boolean findsInArray(JsonParser parser, int at) throws IOException {
+    private boolean findsInArray(JsonParser parser, int at) {
         var index = INDEX.matcher(path).region(at, path.length());
         boolean hasIndex = index.lookingAt();
         int wanted = hasIndex && index.group(1) != null ? Integer.parseInt(index.group(1)) : -1;

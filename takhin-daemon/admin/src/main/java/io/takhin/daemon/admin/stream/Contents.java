@@ -4,10 +4,9 @@ import io.takhin.common.admin.record.RecordRead;
 import io.takhin.common.admin.record.RecordRead.Content;
 import io.takhin.common.admin.record.RecordRead.Form;
 import io.takhin.common.config.Limit;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.json.Json;
 import io.takhin.common.schema.SchemaId;
 import io.takhin.daemon.admin.search.RecordMatcher;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /** Converts the keys and values of one reply to text. Used by one thread. */
 final class Contents {
@@ -152,9 +152,9 @@ final class Contents {
     }
 
     private static boolean isJson(String text) {
-        try (var parser = RecordJson.factory().createParser(text)) {
+        try (var parser = Json.parser(text)) {
             return parser.nextToken() != null && parser.skipChildren().nextToken() == null;
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return false;
         }
     }

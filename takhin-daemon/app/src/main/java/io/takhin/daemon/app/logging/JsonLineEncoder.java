@@ -3,12 +3,10 @@ package io.takhin.daemon.app.logging;
 import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.encoder.EncoderBase;
-import com.fasterxml.jackson.core.JsonGenerator;
-import io.takhin.common.json.RecordJson;
+import io.takhin.common.json.Json;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Set;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Formats each event as one line of JSON: {@code time}, {@code level}, {@code logger}, {@code thread}, {@code message},
@@ -40,32 +38,30 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     @Override
     public byte[] encode(ILoggingEvent event) {
         var line = new ByteArrayOutputStream(256);
-        try (var json = RecordJson.factory().createGenerator(line)) {
+        try (var json = Json.generator(line)) {
             json.writeStartObject();
-            json.writeStringField("time", event.getInstant().toString());
-            json.writeStringField("level", event.getLevel().toString());
-            json.writeStringField("logger", event.getLoggerName());
-            json.writeStringField("thread", event.getThreadName());
-            json.writeStringField("message", event.getFormattedMessage());
+            json.writeStringProperty("time", event.getInstant().toString());
+            json.writeStringProperty("level", event.getLevel().toString());
+            json.writeStringProperty("logger", event.getLoggerName());
+            json.writeStringProperty("thread", event.getThreadName());
+            json.writeStringProperty("message", event.getFormattedMessage());
             writeKeys(json, event);
             if (event.getThrowableProxy() != null) {
-                json.writeStringField("error", stacks.convert(event).strip());
+                json.writeStringProperty("error", stacks.convert(event).strip());
             }
             json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         line.write('\n');
         return line.toByteArray();
     }
 
-    private static void writeKeys(JsonGenerator json, ILoggingEvent event) throws IOException {
+    private static void writeKeys(JsonGenerator json, ILoggingEvent event) {
         var pairs = event.getKeyValuePairs();
         if (pairs == null) {
             return;
         }
         for (var pair : pairs) {
-            json.writeFieldName(RESERVED.contains(pair.key) ? pair.key + "_" : pair.key);
+            json.writeName(RESERVED.contains(pair.key) ? pair.key + "_" : pair.key);
             switch (pair.value) {
                 case null -> json.writeNull();
                 case Integer number -> json.writeNumber(number);

@@ -12,7 +12,6 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.layout.EchoLayout;
 import ch.qos.logback.core.spi.FilterReply;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -23,6 +22,7 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.util.OpenCloseState;
 import org.junit.jupiter.api.Test;
 import org.slf4j.event.KeyValuePair;
+import tools.jackson.databind.json.JsonMapper;
 
 class DaemonLogTest {
 
@@ -49,12 +49,12 @@ class DaemonLogTest {
 
         // Then
         assertTrue(line.endsWith("}\n") && line.indexOf('\n') == line.length() - 1, line);
-        var json = new ObjectMapper().readTree(line);
-        assertEquals("disk \"full\"", json.get("message").asText());
-        assertEquals("WARN", json.get("level").asText());
+        var json = new JsonMapper().readTree(line);
+        assertEquals("disk \"full\"", json.get("message").asString());
+        assertEquals("WARN", json.get("level").asString());
         assertEquals(3, json.get("level_").asInt());
         assertEquals(7, json.get("freeBytes").asLong());
-        assertTrue(json.get("error").asText().startsWith("java.io.IOException: no room"));
+        assertTrue(json.get("error").asString().startsWith("java.io.IOException: no room"));
     }
 
     @Test

@@ -40,7 +40,7 @@ import org.slf4j.event.Level;
  * {@code AdvanceChange} has no effect. So a new leader continues a change from any point.
  *
  * <p>A new voter is <em>staged</em> by Ratis: the leader replicates the log to it, and adds it to the configuration
- * only once it has caught up. It is never added as a learner first, because Ratis 3.3.0 would not let it vote before
+ * only once it has caught up. It is never added as a learner first, because Ratis 3.3.1 would not let it vote before
  * its next restart.
  */
 public final class ChangeDriver {

@@ -9,7 +9,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.NullMarked;
 
-/** Handles what Ratis 3.3.0 keeps of earlier configurations. Thread-safe. */
+/** Handles what Ratis 3.3.1 keeps of earlier configurations. Thread-safe. */
 @NullMarked
 public final class Configurations {
 
@@ -37,7 +37,7 @@ public final class Configurations {
 
     /**
      * The nodes to which a leader still sends entries although they have left its configuration. A leader that is
-     * elected in a joint configuration begins its term with the new one, and Ratis 3.3.0 keeps the appenders of the old
+     * elected in a joint configuration begins its term with the new one, and Ratis 3.3.1 keeps the appenders of the old
      * members until that term ends. A node that is being added is not among them.
      */
     public static Set<RaftPeerId> formerFollowers(RaftServer.Division division) {

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * from the last request. It is shortest when the leader's connection was closed, which is how the end of a process
  * appears. It never expires before the minimum election timeout, on which the leader's lease relies.
  *
- * <p>Ratis 3.3.0 assigns the listener role only when a server starts. A member that joins as a listener or loses its
+ * <p>Ratis 3.3.1 assigns the listener role only when a server starts. A member that joins as a listener or loses its
  * vote later therefore becomes a candidate when the leader fails, finds that it is not a voter, and shuts down. A
  * server that did start as a listener never forgets its leader, and refuses its vote to a candidate that already counts
  * it as a voter. Here a listener is a follower that starts no elections, for as long as its newest configuration says

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces Ratis's class of this name. For a linearizable read it proves that this node is still the leader: a majority
- * must answer requests that were sent after the read started (Raft §6.4). Ratis 3.3.0 counts answers to earlier
+ * must answer requests that were sent after the read started (Raft §6.4). Ratis 3.3.1 counts answers to earlier
  * requests too, and reuses an index once it was confirmed. A leader that had been paused therefore returned stale data
  * although the other nodes had elected a new leader.
  *

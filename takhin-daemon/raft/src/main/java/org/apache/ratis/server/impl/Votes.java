@@ -39,7 +39,7 @@ public final class Votes {
     }
 
     /**
-     * Writes the server's term and vote if that failed before, for instance on a full disk. In Ratis 3.3.0 an election
+     * Writes the server's term and vote if that failed before, for instance on a full disk. In Ratis 3.3.1 an election
      * ends when its vote can't be written, and no other follows, because the server stays a candidate (Raft §5.2). This
      * starts the next one. To be called periodically; does nothing in all other cases.
      *

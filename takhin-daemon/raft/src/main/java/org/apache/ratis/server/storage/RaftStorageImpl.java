@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces Ratis's class of this name, which stores a replica's term, vote and configuration. Ratis 3.3.0 has no
+ * Replaces Ratis's class of this name, which stores a replica's term, vote and configuration. Ratis 3.3.1 has no
  * checksums for them, does not sync their renames, and leaves a truncated file on a full disk. This class keeps them in
  * a {@link RaftMeta}. Thread-safe.
  */
@@ -82,7 +82,8 @@ public final class RaftStorageImpl implements RaftStorage, RaftStorageMetadataFi
     }
 
     /**
-     * Stores a configuration, so that its entry can be purged. After a failure, the next change stores it. An earlier
+     * Stores a configuration, so that its entry can be purged. After a failure, the next change stores it, at the
+     * latest the snapshot that allows the purge; Ratis would stop the group, also on a full disk. An earlier
      * configuration, from a replay or a repair, is ignored: with it, a replica whose log is incomplete could take
      * itself for the only voter.
      */
@@ -107,6 +108,22 @@ public final class RaftStorageImpl implements RaftStorage, RaftStorageMetadataFi
     public @Nullable RaftConfiguration readRaftConfiguration() {
         return meta.configurationEntry().map(LogProtoUtils::toRaftConfiguration).orElse(null);
     }
+
+    /** None: a Raft group gets its initial voters from the first entry of its log. */
+    public @Nullable RaftConfiguration readBootstrapConfiguration() {
+        return null;
+    }
+
+    /**
+     * Refuses the members that Ratis would store in {@code raft-meta.bootstrap}, outside the log. Earlier releases of
+     * takhin would not read that file, and it would contradict a recovery.
+     */
+    public void writeBootstrapConfiguration(RaftConfiguration members) throws IOException {
+        throw new IOException("a Raft group must be opened without members, not with " + members);
+    }
+
+    /** Does nothing, because there is no such file. */
+    public void deleteBootstrapConfiguration() {}
 
     private Path current() {
         return directory.getCurrentDir().toPath();

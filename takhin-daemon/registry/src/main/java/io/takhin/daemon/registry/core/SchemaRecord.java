@@ -1,10 +1,10 @@
 package io.takhin.daemon.registry.core;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.takhin.common.schema.Compatibility;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A record of {@code _schemas} in Confluent's format. What that format has no place for is in records of the type NOOP,
@@ -72,14 +72,14 @@ public record SchemaRecord(String key, @Nullable String value) {
      */
     public Optional<Change> change(long offset) {
         var name = SchemaJson.parse(key);
-        var subject = name.path("subject").isTextual() ? name.get("subject").asText() : RegistryImage.GLOBAL;
+        var subject = name.path("subject").isString() ? name.get("subject").asString("") : RegistryImage.GLOBAL;
         // Redpanda writes the offset that it expects into the key, and ignores a record that has lost a race.
         if (subject.startsWith(CONTEXT_PREFIX)
                 || (value != null && name.path("seq").asLong(offset) != offset)) {
             return Optional.empty();
         }
-        var type = name.path("keytype").asText();
-        var version = new VersionId(subject, name.path("version").asInt());
+        var type = name.path("keytype").asString("");
+        var version = new VersionId(subject, name.path("version").asInt(0));
         if (value == null || value.isEmpty()) {
             return Optional.ofNullable(
                     switch (type) {
@@ -95,7 +95,7 @@ public record SchemaRecord(String key, @Nullable String value) {
                     case "SCHEMA" -> new Change.PutVersion(version(version, json));
                     case "DELETE_SUBJECT" ->
                         new Change.DeleteSubject(
-                                new VersionId(subject, json.path("version").asInt()));
+                                new VersionId(subject, json.path("version").asInt(0)));
                     case "CLEAR_SUBJECT" -> new Change.ClearSubject(subject);
                     case "CONFIG" -> new Change.SetConfig(subject, config(json));
                     case "MODE" ->
@@ -114,8 +114,8 @@ public record SchemaRecord(String key, @Nullable String value) {
             throw RegistryException.Code.INVALID_SCHEMA.because("the record has no id or no version");
         }
         var source = SchemaJson.source(json);
-        var guid = json.path("guid").isTextual() ? json.get("guid").asText() : source.guid();
-        return new Version(key, id, guid, source, json.path("deleted").asBoolean());
+        var guid = json.path("guid").isString() ? json.get("guid").asString("") : source.guid();
+        return new Version(key, id, guid, source, json.path("deleted").asBoolean(false));
     }
 
     private static Config config(JsonNode json) {
@@ -128,8 +128,8 @@ public record SchemaRecord(String key, @Nullable String value) {
     private static @Nullable Change own(JsonNode json) {
         if (json.has("retiredId")) {
             return new Change.Retire(
-                    json.get("retiredId").asInt(), json.path("fingerprint").asText());
+                    json.get("retiredId").asInt(0), json.path("fingerprint").asString(""));
         }
-        return json.has("history") ? new Change.SetHistory(json.get("history").asText()) : null;
+        return json.has("history") ? new Change.SetHistory(json.get("history").asString("")) : null;
     }
 }

@@ -1,6 +1,5 @@
 package io.takhin.daemon.registry.rest;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.takhin.daemon.port.SchemaApi;
 import io.takhin.daemon.port.security.AccessControl;
 import io.takhin.daemon.registry.api.Permissions;
@@ -14,6 +13,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A request with the permissions of its sender. Methods throw a {@link RegistryException} for an invalid parameter or a

@@ -1,7 +1,5 @@
 package io.takhin.daemon.registry.rest;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.IntNode;
 import io.takhin.common.error.Applied;
 import io.takhin.common.schema.Compatibility;
 import io.takhin.common.security.Acl.Operation;
@@ -21,6 +19,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.IntNode;
 
 /** The requests that change the registry. Each change is written to the audit log. */
 record Changes(RegistryStore store, AuditTrail audit, RandomGenerator random) {
@@ -89,7 +89,7 @@ record Changes(RegistryStore store, AuditTrail audit, RandomGenerator random) {
 
     private static Config config(JsonNode body) {
         for (var name : UNSUPPORTED_CONFIGS) {
-            if (!body.path(name).asText("").isEmpty() || SchemaJson.opaque(body.path(name)) != null) {
+            if (!body.path(name).asString("").isEmpty() || SchemaJson.opaque(body.path(name)) != null) {
                 throw Subjects.unsupported("the config " + name);
             }
         }
@@ -98,7 +98,7 @@ record Changes(RegistryStore store, AuditTrail audit, RandomGenerator random) {
         // Some clients send the name that they got from a GET.
         var name = body.path(body.hasNonNull("compatibility") ? "compatibility" : "compatibilityLevel");
         var level = SchemaJson.constant(Compatibility.values(), name);
-        if (level.isEmpty() && (name.isTextual() || normalize == null)) {
+        if (level.isEmpty() && (name.isString() || normalize == null)) {
             throw Code.INVALID_LEVEL.because(
                     "Invalid compatibility level. Valid values are " + Arrays.toString(Compatibility.values()));
         }

@@ -1,10 +1,5 @@
 package io.takhin.daemon.registry.rest;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.IntNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.takhin.common.config.Limit;
 import io.takhin.common.schema.SchemaType;
 import io.takhin.daemon.registry.api.RegistryStore;
@@ -18,6 +13,11 @@ import io.takhin.schema.format.ProtobufSchema;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.IntNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /** The requests that change nothing. */
 record Reads(RegistryStore store) {
@@ -42,8 +42,8 @@ record Reads(RegistryStore store) {
                 call.subject(),
                 source,
                 call.flag("normalize"),
-                Math.max(0, body.path("id").asInt()),
-                Math.max(0, body.path("version").asInt()));
+                Math.max(0, body.path("id").asInt(0)),
+                Math.max(0, body.path("version").asInt(0)));
     }
 
     /** The schema of an id never changes, so only an id that this node does not know needs the current state. */
@@ -114,7 +114,7 @@ record Reads(RegistryStore store) {
 
     JsonNode subjectsById(Call call) {
         return array(
-                call.page(uses(call).map(use -> use.key().subject()).distinct()).map(TextNode::valueOf));
+                call.page(uses(call).map(use -> use.key().subject()).distinct()).map(StringNode::valueOf));
     }
 
     JsonNode versionsById(Call call) {
@@ -136,7 +136,7 @@ record Reads(RegistryStore store) {
         boolean deleted = call.flag("deleted");
         var names = names(call, image)
                 .filter(name -> image.versions(name, false).isEmpty() ? deleted || deletedOnly : !deletedOnly);
-        return array(call.page(names).map(TextNode::valueOf));
+        return array(call.page(names).map(StringNode::valueOf));
     }
 
     JsonNode schemas(Call call) {
@@ -212,7 +212,7 @@ record Reads(RegistryStore store) {
                         .problems(request, call.version().number()));
         var json = SchemaJson.object().put("is_compatible", problems.isEmpty());
         if (call.flag("verbose")) {
-            json.set("messages", array(problems.stream().map(TextNode::valueOf)));
+            json.set("messages", array(problems.stream().map(StringNode::valueOf)));
         }
         return json;
     }

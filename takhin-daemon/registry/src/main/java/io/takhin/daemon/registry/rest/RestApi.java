@@ -1,7 +1,5 @@
 package io.takhin.daemon.registry.rest;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.takhin.common.error.Causes;
 import io.takhin.daemon.port.SchemaApi;
 import io.takhin.daemon.port.security.AccessControl;
@@ -16,6 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Routes the requests of Confluent's REST API. Thread-safe. */
 public final class RestApi implements SchemaApi {

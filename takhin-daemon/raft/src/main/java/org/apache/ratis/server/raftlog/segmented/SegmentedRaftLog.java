@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A follower that receives entries again, because the leader did not get its answer, must confirm them only once
- *       they are synced (Raft §5.3). Ratis 3.3.0 confirms entries that are still being written, or whose write failed.
+ *       they are synced (Raft §5.3). Ratis 3.3.1 confirms entries that are still being written, or whose write failed.
  *   <li>An entry appended while a snapshot is installed always has a file.
  *   <li>Entries contain their data; Ratis can also leave it to the state machine.
  * </ul>

@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces Ratis's class of this name, which reads a log file from its start. Differences from Ratis 3.3.0:
+ * Replaces Ratis's class of this name, which reads a log file from its start. Differences from Ratis 3.3.1:
  *
  * <ul>
  *   <li>An incomplete entry at the end of the last file is ignored wherever it was cut off. Ratis refuses to start if
