@@ -1135,8 +1135,9 @@
       </modules>
       <properties>
         <!-- Every check that Error Prone makes by default counts, as -Werror makes its warnings errors. Off:
-             ArrayRecordComponent, as records of bytes are what this program carries. What JMH generates is its own. -->
-        <error-prone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-test-sources/.* -Xep:ArrayRecordComponent:OFF</error-prone.args>
+             ArrayRecordComponent, as records of bytes are what this program carries; MixedMutabilityReturnType, as no
+             caller changes a returned collection, and its remedy is Guava. What JMH generates is its own. -->
+        <error-prone.args>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-test-sources/.* -Xep:ArrayRecordComponent:OFF -Xep:MixedMutabilityReturnType:OFF</error-prone.args>
       </properties>
       <build>
         <plugins>
