@@ -61,7 +61,7 @@ static bool exists(const char *directory) {
     return there;
 }
 
-/* The caller holds the exclusive lock of this id. */
+/* It must be the caller's turn. */
 static bool unpack_whole(const char *directory, const struct archive *archive) {
     char *partial = format_text("%s.partial", directory);
     bool good = remove_tree(partial) && mkdir(partial, 0755) == 0 &&
@@ -114,19 +114,28 @@ static void remove_unused(const char *base, const char *id) {
     closedir(entries);
 }
 
-/* Keeps the shared lock: exec inherits the open file. */
-static bool ensure_unpacked(const char *base, const char *directory, const struct archive *archive, int lock) {
-    if (flock(lock, LOCK_SH) != 0) {
+/* Running programs keep the lock of their id, so those that unpack take turns by another one, which none keeps afterwards. */
+static bool unpack_in_turn(const char *base, const char *directory, const struct archive *archive) {
+    char *path = format_text("%s/unpacking", base);
+    int turn = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    free(path);
+    if (turn < 0) {
         return false;
     }
-    if (!exists(directory)) {
-        if (flock(lock, LOCK_EX) != 0 || (!exists(directory) && !unpack_whole(directory, archive)) ||
-            flock(lock, LOCK_SH) != 0) {
-            return false;
-        }
+    bool good = flock(turn, LOCK_EX) == 0 && (exists(directory) || unpack_whole(directory, archive));
+    int error = errno;
+    if (good) {
         remove_unused(base, archive->id);
     }
-    return futimens(lock, NULL) == 0;
+    close(turn);
+    errno = error;
+    return good;
+}
+
+/* Keeps the shared lock, which protects the directory from removal: exec inherits the open file. */
+static bool ensure_unpacked(const char *base, const char *directory, const struct archive *archive, int lock) {
+    return flock(lock, LOCK_SH) == 0 && (exists(directory) || unpack_in_turn(base, directory, archive)) &&
+           futimens(lock, NULL) == 0;
 }
 
 char *unpacked_directory(const char *base, const struct archive *archive) {

@@ -199,7 +199,34 @@ for job in $(jobs -p); do
   wait "$job" || status=$?
   equals "$status" 7
 done
-equals "$(ls -A "$cache")" "$id"$'\n'"$id.lock"
+equals "$(ls -A "$cache")" "$id"$'\n'"$id.lock"$'\nunpacking'
+
+test='a first start does not wait for a program that runs'
+mkdir -m 700 "$work/used"
+exec {lock}>"$work/used/$id.lock"
+flock -s "$lock"
+has "$(TAKHIN_CACHE_DIR=$work/used timeout 60 "$single" x {lock}>&-)" "option -XX:AOTCache=$work/used/$id/cli.aot"
+exec {lock}>&-
+
+test='programs that stay alive start together after a first start was killed'
+mkdir -m 700 "$work/killed"
+mkdir -p "$work/killed/$id.partial/bin"
+echo 'half a program' >"$work/killed/$id.partial/bin/takhin"
+flock --no-fork "$work/killed/unpacking" sh -c "touch '$work/held'; exec sleep 600" &
+holder=$!
+until [[ -e $work/held ]]; do sleep 0.05; done
+running=()
+for i in 1 2 3; do
+  : >"$work/out.$i"
+  TAKHIN_CACHE_DIR=$work/killed "$single" wait >"$work/out.$i" 2>&1 &
+  running+=($!)
+done
+{ kill -KILL "$holder" && wait "$holder"; } 2>/dev/null || true
+deadline=$((SECONDS + 120))
+until [[ $(cat "$work"/out.[123] | grep -cx ready) == 3 ]] || ((SECONDS > deadline)); do sleep 0.05; done
+equals "$(cat "$work"/out.[123] | grep -cx ready)" 3
+kill "${running[@]}"
+wait
 
 test='files are unpacked with their times, so that caches count'
 has "$("$single" x)" "option -XX:AOTCache=$cache/$id/cli.aot"
@@ -224,7 +251,7 @@ flock -s "$lock"
 next=33333333333333333333333333333333
 make_single "$work/app.tar.gz" "$next" "$work/next"
 "$work/next" x >/dev/null
-equals "$(ls -A "$cache")" "$(printf '%s\n' {"$id","$held","$next"}{,.lock} | sort)"
+equals "$(ls -A "$cache")" "$(printf '%s\n' {"$id","$held","$next"}{,.lock} unpacking | sort)"
 exec {lock}<&-
 
 test='a damaged file says so and leaves nothing behind'
