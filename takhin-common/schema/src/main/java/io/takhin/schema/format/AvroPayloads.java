@@ -32,6 +32,11 @@ final class AvroPayloads extends PayloadFormat {
     /** About 300 digits. The time to print a number grows faster than its length. */
     static final int DECIMAL_BYTES_MAX = 128;
 
+    /** A field is on the heap as bytes, and as text in a decoder, a string and the output. */
+    private static final int COPIES = 6;
+
+    private static final int VALUE_STEPS = 20;
+
     private final Schema schema;
 
     AvroPayloads(Schema schema) {
@@ -70,6 +75,7 @@ final class AvroPayloads extends PayloadFormat {
         private final BinaryDecoder in;
         private final JsonGenerator out;
         private final int size;
+        private final Allowance allowance = Allowance.current();
         private final IdentityHashMap<Schema, Boolean> named = new IdentityHashMap<>(2);
         private long valuesLeft;
 
@@ -82,6 +88,7 @@ final class AvroPayloads extends PayloadFormat {
 
         void value(Schema type, int depth) throws IOException {
             requireDepth(depth);
+            allowance.work(VALUE_STEPS);
             if (--valuesLeft < 0) {
                 throw new IllegalArgumentException("it has too many fields or items for its size");
             }
@@ -152,6 +159,7 @@ final class AvroPayloads extends PayloadFormat {
             if (length < 0 || length > size) {
                 throw new IllegalArgumentException("it announces a field of " + length + " bytes");
             }
+            allowance.hold(size + COPIES * length);
             var bytes = new byte[(int) length];
             in.readFixed(bytes);
             return bytes;

@@ -51,11 +51,11 @@ final class JsonPatterns {
             } catch (StackOverflowError | IllegalArgumentException e) {
                 // RE2 gets its turn.
             }
-            return linear.filter(compiled -> (long) compiled.programSize() * text.length() <= LINEAR_STEPS_MAX)
+            var compiled = linear.filter(each -> (long) each.programSize() * text.length() <= LINEAR_STEPS_MAX)
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "this program can't evaluate the pattern " + pattern + " for it"))
-                    .matcher(text)
-                    .find();
+                            "this program can't evaluate the pattern " + pattern + " for it"));
+            Allowance.current().work((long) compiled.programSize() * text.length());
+            return compiled.matcher(text).find();
         };
     }
 

@@ -31,10 +31,13 @@ final class JsonPayloads extends PayloadFormat {
 
     private final Schema schema;
 
+    /** Whether the validator keeps an annotation for each keyword that it has applied. */
+    private final boolean annotates;
+
     JsonPayloads(JsonDocument document) {
         // These keywords need to know what each reference has looked at, not only its result.
-        var bundled =
-                document.bundled(document.bundled("$ref").toString().contains("\"unevaluated") ? "$ref" : REMEMBERED);
+        this.annotates = document.bundled("$ref").toString().contains("\"unevaluated");
+        var bundled = document.bundled(annotates ? "$ref" : REMEMBERED);
         var dialect = Dialect.builder(Specification.getDialect(document.draft()))
                 .keyword(new RememberedRef())
                 .build();
@@ -54,8 +57,9 @@ final class JsonPayloads extends PayloadFormat {
 
     @Override
     void validate(byte[] bytes, int offset) throws IOException {
-        var run = new Run(new Steps(bytes.length));
-        schema.validate(run, PayloadJson.read(bytes, offset));
+        var memory = new JsonMemory(bytes.length);
+        var run = new Run(new Steps(bytes.length), memory, annotates);
+        schema.validate(run, PayloadJson.read(bytes, offset, memory));
         if (!run.getErrors().isEmpty()) {
             var first = run.getErrors().getFirst();
             throw new IllegalArgumentException("#" + first.getInstanceLocation() + ": " + first.getMessage());
@@ -76,7 +80,16 @@ final class JsonPayloads extends PayloadFormat {
 
         private static final int REMEMBERED_MAX = 100_000;
 
+        /** An error or an annotation, with its paths. */
+        private static final int RESULT_BYTES = 300;
+
+        /** The time of a keyword, in the steps of the {@link Allowance}. */
+        private static final int KEYWORD_STEPS = 200;
+
+        private final Allowance allowance = Allowance.current();
         private final Steps steps;
+        private final JsonMemory memory;
+        private final boolean annotates;
 
         /** By reference, the first error of each object and array that it was applied to. */
         private final Map<String, IdentityHashMap<JsonNode, List<com.networknt.schema.Error>>> results =
@@ -84,18 +97,39 @@ final class JsonPayloads extends PayloadFormat {
 
         private int remembered;
 
-        Run(Steps steps) {
+        Run(Steps steps, JsonMemory memory, boolean annotates) {
             super(ExecutionConfig.builder()
                     .formatAssertionsEnabled(false)
                     .locale(Locale.ROOT)
                     .build());
             this.steps = steps;
+            this.memory = memory;
+            this.annotates = annotates;
         }
 
         @Override
         public void evaluationPathAddLast(String keyword) {
             steps.take();
+            allowance.work(KEYWORD_STEPS);
+            if (annotates) {
+                memory.add(RESULT_BYTES);
+            }
+            keepFirstError();
             super.evaluationPathAddLast(keyword);
+        }
+
+        @Override
+        public void evaluationPathRemoveLast() {
+            keepFirstError();
+            super.evaluationPathRemoveLast();
+        }
+
+        /** Combinations such as {@code anyOf} add the errors of all their branches to the list directly. */
+        private void keepFirstError() {
+            var errors = getErrors();
+            if (errors.size() > 1) {
+                errors.subList(1, errors.size()).clear();
+            }
         }
 
         /** Only the first error is reported, and each one takes memory. */
@@ -116,6 +150,7 @@ final class JsonPayloads extends PayloadFormat {
                 found = List.copyOf(getErrors());
                 setErrors(outer);
                 if (value.isContainer() && remembered++ < REMEMBERED_MAX) {
+                    memory.add(RESULT_BYTES);
                     known.put(value, found);
                 }
             }

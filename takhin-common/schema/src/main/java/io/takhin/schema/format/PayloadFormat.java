@@ -13,7 +13,7 @@ import tools.jackson.core.JacksonException;
 
 /**
  * Reads and writes the payloads of one schema: the bytes after its id. No size in a payload is trusted. Methods throw
- * an {@link IllegalArgumentException} that says where the input does not match the schema. Thread-safe.
+ * an {@link IllegalArgumentException} that says where the input does not match the schema, and report to the {@link Allowance}. Thread-safe.
  */
 public abstract sealed class PayloadFormat permits AvroPayloads, ProtobufPayloads, JsonPayloads {
 
@@ -79,6 +79,8 @@ public abstract sealed class PayloadFormat permits AvroPayloads, ProtobufPayload
     private static <T> T guarded(Callable<T> work) {
         try {
             return work.call();
+        } catch (Allowance.RefusedException e) {
+            throw e;
         } catch (JacksonException e) {
             throw mismatch("invalid JSON: " + Json.problem(e), e);
         } catch (EOFException e) {

@@ -1,5 +1,7 @@
 package io.takhin.schema.format;
 
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
 import io.takhin.common.config.Limit;
 import io.takhin.common.json.Json;
 import java.io.Writer;
@@ -47,7 +49,11 @@ final class PayloadJson {
     private PayloadJson() {}
 
     static JsonNode read(byte[] bytes, int offset) {
-        try (var parser = new Numbers(MAPPER.createParser(bytes, offset, bytes.length - offset))) {
+        return read(bytes, offset, new JsonMemory(bytes.length));
+    }
+
+    static JsonNode read(byte[] bytes, int offset, JsonMemory memory) {
+        try (var parser = new Bounded(MAPPER.createParser(bytes, offset, bytes.length - offset), memory)) {
             JsonNode node = MAPPER.readTree(parser);
             if (node == null) {
                 throw new IllegalArgumentException("it is empty instead of JSON");
@@ -64,10 +70,25 @@ final class PayloadJson {
         return number;
     }
 
-    private static final class Numbers extends JsonParserDelegate {
+    private static final class Bounded extends JsonParserDelegate {
 
-        Numbers(JsonParser parser) {
+        private final JsonMemory memory;
+
+        Bounded(JsonParser parser, JsonMemory memory) {
             super(parser);
+            this.memory = memory;
+        }
+
+        @Override
+        public @Nullable JsonToken nextToken() {
+            memory.token();
+            return super.nextToken();
+        }
+
+        @Override
+        public @Nullable String nextName() {
+            memory.token();
+            return super.nextName();
         }
 
         @Override
@@ -84,6 +105,7 @@ final class PayloadJson {
 
     /** Copies one JSON value without white space and without needless escapes. */
     static void compact(byte[] bytes, int offset, Writer out) {
+        Allowance.current().hold(JsonMemory.PER_BYTE * bytes.length);
         try (var in = STREAMS.createParser(ObjectReadContext.empty(), bytes, offset, bytes.length - offset);
                 var json = STREAMS.createGenerator(ObjectWriteContext.empty(), out)) {
             do {

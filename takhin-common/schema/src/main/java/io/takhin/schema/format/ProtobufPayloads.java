@@ -37,6 +37,15 @@ final class ProtobufPayloads extends PayloadFormat {
 
     private static final String AS_BYTES = "/google.protobuf.BytesValue";
 
+    /** The bytes, and a string of them while it is decoded. */
+    private static final long CHECKED_PER_BYTE = 5;
+
+    /** What a built and printed message takes, with the copy for its unknown types. */
+    private static final long BUILT_PER_BYTE = 12;
+
+    private static final long BUILT_PER_FIELD = 300;
+    private static final int FIELD_STEPS = 20;
+
     private final FileDescriptor file;
     private final TypeRegistry types;
 
@@ -70,6 +79,7 @@ final class ProtobufPayloads extends PayloadFormat {
     }
 
     private long count(byte[] bytes, int offset) throws IOException {
+        Allowance.current().hold(CHECKED_PER_BYTE * bytes.length);
         var in = CodedInputStream.newInstance(bytes, offset, bytes.length - offset);
         return fields(type(in), in, 0);
     }
@@ -94,6 +104,7 @@ final class ProtobufPayloads extends PayloadFormat {
                 present.set(field.getIndex());
             }
         }
+        Allowance.current().work(FIELD_STEPS * (1L + type.getFields().size()));
         for (var field : type.getFields()) {
             if (field.isRequired() && !present.get(field.getIndex())) {
                 throw new IllegalArgumentException(field.getFullName() + ": the required field is missing");
@@ -129,10 +140,12 @@ final class ProtobufPayloads extends PayloadFormat {
 
     @Override
     void decode(byte[] bytes, int offset, LimitedText out) throws IOException {
+        long fields = count(bytes, offset);
         // Each field takes at least three characters, with its separator.
-        if (count(bytes, offset) > out.charsMax() / 3) {
+        if (fields > out.charsMax() / 3) {
             throw new IllegalArgumentException("its text is longer than " + out.charsMax() + " characters");
         }
+        Allowance.current().hold(BUILT_PER_BYTE * bytes.length + BUILT_PER_FIELD * fields);
         var in = CodedInputStream.newInstance(bytes, offset, bytes.length - offset);
         var type = type(in);
         var message = withKnownTypes(DynamicMessage.parseFrom(type, in), true, 0);

@@ -12,6 +12,7 @@ final class Steps {
 
     private static final long STEPS_PER_BYTE = 100;
 
+    private final Allowance allowance = Allowance.current();
     private long left;
 
     Steps(int bytes) {
@@ -20,6 +21,7 @@ final class Steps {
 
     /** Throws an {@link IllegalArgumentException} when all steps are used. */
     void take() {
+        allowance.work(1);
         if (--left < 0) {
             throw new IllegalArgumentException("it is too complex to check");
         }

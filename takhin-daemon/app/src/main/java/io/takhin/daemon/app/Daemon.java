@@ -185,7 +185,7 @@ final class Daemon implements AutoCloseable {
 
     private @Nullable RegistryListener startRegistry(AdminOptions options, AdminSecurity logins) throws IOException {
         try {
-            return RegistryListener.bind(configuration.schemaRegistry(), options, logins, records);
+            return RegistryListener.bind(configuration.schemaRegistry(), options, logins, records, memory);
         } catch (RuntimeException e) {
             if (probes != null) {
                 probes.close();

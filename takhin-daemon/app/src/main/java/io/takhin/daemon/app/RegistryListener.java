@@ -1,5 +1,6 @@
 package io.takhin.daemon.app;
 
+import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.config.SchemaRegistryConfig;
 import io.takhin.common.error.Causes;
@@ -66,7 +67,7 @@ final class RegistryListener implements AutoCloseable {
      * @throws TakhinException with USAGE if the address is invalid, CONFLICT if it can't be listened on
      */
     static @Nullable RegistryListener bind(
-            SchemaRegistryConfig config, AdminOptions admin, AdminSecurity security, MeteredRecords records) {
+            SchemaRegistryConfig config, AdminOptions admin, AdminSecurity security, MeteredRecords records, MemoryBudget memory) {
         boolean auto = config.listen().equals(SchemaRegistryConfig.AUTO);
         var wanted =
                 auto ? new HostPort(LOOPBACK, DEFAULT_PORT) : address(config).orElse(null);
@@ -74,7 +75,7 @@ final class RegistryListener implements AutoCloseable {
             return null;
         }
         var registry =
-                new NodeRegistry(security.access(), security.audit(), DecompressedSize::exceeds, records::violated);
+                new NodeRegistry(security.access(), security.audit(), DecompressedSize::exceeds, memory, records::violated);
         try {
             try {
                 return new RegistryListener(wanted, admin, security, registry);

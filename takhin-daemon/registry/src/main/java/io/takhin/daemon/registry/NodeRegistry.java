@@ -1,5 +1,7 @@
 package io.takhin.daemon.registry;
 
+import io.takhin.daemon.memory.MemoryShare;
+import io.takhin.daemon.registry.validation.Decodings;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.metadata.MetadataImage;
@@ -68,12 +70,14 @@ public final class NodeRegistry implements SchemaApi, AutoCloseable {
             AccessControl access,
             AuditTrail audit,
             DecompressionLimit decompression,
+            MemoryBudget memory,
             ObjIntConsumer<TopicId> violations) {
         this.access = access;
         this.audit = audit;
         var fields = new BatchFields(decompression);
-        this.checks = new SchemaChecks(() -> parts().store, fields, violations);
-        this.admin = new RegistryAdmin(() -> parts().store, access, fields);
+        var decodings = new Decodings(memory.pool(MemoryShare.DECODING, Long.MAX_VALUE), memory.heapBytes());
+        this.checks = new SchemaChecks(() -> parts().store, fields, decodings, violations);
+        this.admin = new RegistryAdmin(() -> parts().store, access, fields, decodings);
     }
 
     /** Returns a backend through which clients can neither damage {@code _schemas} nor evade a topic's validation. */

@@ -1,5 +1,8 @@
 package io.takhin.daemon.registry.admin;
 
+import io.takhin.common.error.Causes;
+import io.takhin.daemon.registry.validation.Decodings;
+import io.takhin.schema.format.Allowance.RefusedException;
 import io.takhin.common.admin.schema.SchemaCheck;
 import io.takhin.common.admin.schema.SchemaDelete;
 import io.takhin.common.admin.schema.SchemaDiff;
@@ -24,29 +27,27 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Answers the admin RPC from a store, which is created at its first use. */
 public final class RegistryAdmin implements SchemaAdmin {
 
-    /** Decoding a larger frame may take much memory, so only one is decoded at a time. */
+    /** A frame up to this size needs so little memory and time that the caller's thread decodes it. */
     private static final int SMALL_BYTES = 16 << 10;
 
     private static final int SAMPLE_CHARS_MAX = 1 << 20;
     private static final int SAMPLED_SCHEMAS_MAX = 20;
-    private static final int LARGE_TIMEOUT_S = 10;
 
     private final Supplier<RegistryStore> store;
     private final AccessControl access;
     private final BatchFields batches;
-    private final Semaphore large = new Semaphore(1, true);
+    private final Decodings decodings;
 
-    public RegistryAdmin(Supplier<RegistryStore> store, AccessControl access, BatchFields batches) {
+    public RegistryAdmin(Supplier<RegistryStore> store, AccessControl access, BatchFields batches, Decodings decodings) {
         this.store = store;
         this.access = access;
         this.batches = batches;
+        this.decodings = decodings;
     }
 
     private static <T> T translated(Supplier<T> request) {
@@ -105,24 +106,16 @@ public final class RegistryAdmin implements SchemaAdmin {
         var decoder = new RegistryDecoder(id -> translated(() -> queries(caller).format(id)));
         return (frame, charsMax) -> frame.length <= SMALL_BYTES
                 ? decoder.toJson(frame, charsMax)
-                : alone(() -> decoder.toJson(frame, charsMax));
+                : charged(() -> decoder.toJson(frame, charsMax));
     }
 
-    private String alone(Supplier<String> decoding) {
+    private <T> T charged(Decodings.Work<T> decoding) {
         try {
-            if (!large.tryAcquire(LARGE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                throw TakhinException.of(
-                        ErrorCode.OVERLOADED,
-                        "timed out waiting for others that decode large records; try again later");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw TakhinException.of(ErrorCode.DEADLINE, "the daemon is shutting down", e);
-        }
-        try {
-            return decoding.get();
-        } finally {
-            large.release();
+            return decodings.read(decoding);
+        } catch (RefusedException e) {
+            throw TakhinException.of(e.isBusy() ? ErrorCode.OVERLOADED : ErrorCode.BAD_DATA, Causes.text(e), e);
+        } catch (IOException e) {
+            throw TakhinException.of(ErrorCode.BAD_DATA, Causes.text(e), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.takhin.daemon.registry.validation;
 
+import io.takhin.schema.format.Allowance;
 import io.takhin.common.config.Limit;
 import io.takhin.common.error.Causes;
 import io.takhin.common.record.BatchFormat;
@@ -107,17 +108,22 @@ public final class BatchFields {
             }
             try (var in =
                     Compression.of(codec).build().wrapForInput(stored(batch), BatchFormat.MAGIC_VALUE, buffers.codec)) {
+                var allowance = Allowance.current();
                 var bytes = buffers.records;
                 int size = in.readNBytes(bytes, 0, bytes.length);
                 while (size == bytes.length) {
                     if (size >= bytesMax) {
                         throw new TooLargeException(bytesMax);
                     }
+                    allowance.holdBatch(3L * size);
                     bytes = Arrays.copyOf(bytes, 2 * size);
                     size += in.readNBytes(bytes, size, size);
                 }
+                allowance.holdBatch(bytes.length - SMALL_BYTES);
                 return ByteBuffer.wrap(bytes, 0, size);
             }
+        } catch (Allowance.RefusedException e) {
+            throw e;
         } catch (RuntimeException e) {
             throw new IOException("a batch can't be decompressed: " + Causes.text(e), e);
         }

@@ -1,5 +1,6 @@
 package io.takhin.daemon.registry.validation;
 
+import io.takhin.schema.format.Allowance;
 import io.takhin.common.schema.SchemaId;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.SchemaValidation;
@@ -21,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class Inspection implements Consumer<BatchFields.Fields> {
 
     private static final int LISTED_MAX = 100;
+    private static final int RECORD_STEPS = 100;
 
+    private final Allowance allowance = Allowance.current();
     private final RegistryImage image;
     private final Function<Version, PayloadFormat> formats;
     private final Part key;
@@ -40,6 +43,7 @@ final class Inspection implements Consumer<BatchFields.Fields> {
 
     @Override
     public void accept(BatchFields.Fields record) {
+        allowance.work(RECORD_STEPS);
         var problem = key.problem(record.key());
         if (problem == null) {
             problem = value.problem(record.value());
@@ -113,6 +117,7 @@ final class Inspection implements Consumer<BatchFields.Fields> {
         }
 
         private @Nullable String mismatch(BatchFields.Field field, SchemaId id, Version version) {
+            allowance.hold(field.size());
             try {
                 parsed.computeIfAbsent(version.id(), _ -> formats.apply(version))
                         .check(field.frame(), id.prefixBytes());

@@ -1,5 +1,6 @@
 package io.takhin.daemon.registry.validation;
 
+import io.takhin.schema.format.Allowance.RefusedException;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -15,9 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -41,12 +39,7 @@ public final class SchemaChecks {
     private final BatchFields fields;
     private final ObjIntConsumer<TopicId> violations;
 
-    private final Turns turns = new Turns();
-
-    /** One thread for each turn. A virtual thread would keep its carrier from the admin listener while it computes. */
-    private final ExecutorService workers = Executors.newCachedThreadPool(
-            Thread.ofPlatform().daemon().name("takhin-schema-decode").factory());
-
+    private final Decodings decodings;
     private final Map<TopicId, Long> logged = new ConcurrentHashMap<>();
 
     /**
@@ -55,9 +48,10 @@ public final class SchemaChecks {
      * @param store may throw a {@link RegistryException} while the node starts
      * @param violations gets the number of records that violate the demands of a topic
      */
-    public SchemaChecks(Supplier<RegistryStore> store, BatchFields fields, ObjIntConsumer<TopicId> violations) {
+    public SchemaChecks(Supplier<RegistryStore> store, BatchFields fields, Decodings decodings, ObjIntConsumer<TopicId> violations) {
         this.store = store;
         this.fields = fields;
+        this.decodings = decodings;
         this.violations = violations;
     }
 
@@ -93,7 +87,7 @@ public final class SchemaChecks {
                 var image = store.get().recent();
                 return image.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(inspect(image.get(), BatchFields.SMALL_BYTES, null))
+                        : Optional.of(inspect(image.get(), BatchFields.SMALL_BYTES))
                                 .filter(found -> !found.hasForeignId());
             } catch (IOException | RegistryException e) {
                 return Optional.empty();
@@ -108,7 +102,11 @@ public final class SchemaChecks {
                         found == null || found.hasForeignId()
                                 ? onCore(store.get().current())
                                 : found);
-            } catch (BatchFields.TooLargeException | Turns.TooSlowException e) {
+            } catch (RefusedException e) {
+                return unchecked(
+                        e.isBusy() ? Reason.NOT_READY : Reason.RECORD_TOO_LARGE,
+                        "a batch for topic " + topic.name() + " can't be validated: " + e.getMessage());
+            } catch (BatchFields.TooLargeException e) {
                 return unchecked(Reason.RECORD_TOO_LARGE, e.getMessage());
             } catch (IOException e) {
                 return unchecked(Reason.CORRUPT_BATCH, e.getMessage());
@@ -131,21 +129,10 @@ public final class SchemaChecks {
         }
 
         private Inspection onCore(RegistryImage image) throws IOException {
-            try (var turn = turns.take(topic.id())) {
-                return workers.submit(() -> inspect(image, BatchFields.BYTES_MAX, turn))
-                        .get();
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof IOException malformed) {
-                    throw malformed;
-                }
-                throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw RegistryException.Code.UNAVAILABLE.because("The node is stopping.");
-            }
+            return decodings.run(topic.id(), () -> inspect(image, BatchFields.BYTES_MAX));
         }
 
-        private Inspection inspect(RegistryImage image, int bytesMax, Turns.@Nullable Turn turn) throws IOException {
+        private Inspection inspect(RegistryImage image, int bytesMax) throws IOException {
             var inspection = new Inspection(
                     topic.name(),
                     demands,
@@ -153,7 +140,7 @@ public final class SchemaChecks {
                     version -> store.get()
                             .parsing(parser ->
                                     parser.parse(image, version.source()).payloads()));
-            fields.read(batches, bytesMax, turn == null ? inspection : inspection.andThen(_ -> turn.next()));
+            fields.read(batches, bytesMax, inspection);
             return inspection;
         }
 

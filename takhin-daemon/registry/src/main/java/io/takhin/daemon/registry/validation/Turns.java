@@ -1,10 +1,8 @@
 package io.takhin.daemon.registry.validation;
 
+import io.takhin.schema.format.Allowance.RefusedException;
 import io.takhin.common.config.Limit;
 import io.takhin.common.model.TopicId;
-import io.takhin.daemon.registry.core.RegistryException;
-import io.takhin.daemon.registry.core.RegistryException.Code;
-import java.io.Serial;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -40,18 +38,7 @@ final class Turns {
     /** The checks of one topic, and how many of them wait or run. */
     private record Line(Semaphore places, int users) {}
 
-    /** A check has used up its time. */
-    static final class TooSlowException extends RuntimeException {
-
-        @Serial
-        private static final long serialVersionUID = 1L;
-
-        TooSlowException() {
-            super("validating the batch takes more than " + CHECK_S_MAX + " s; send smaller batches");
-        }
-    }
-
-    /** Waits for a core; throws UNAVAILABLE after some seconds. */
+    /** Waits for a core; throws a {@link RefusedException} after some seconds. */
     Turn take(TopicId topic) {
         var line = lines.compute(
                 topic,
@@ -63,7 +50,7 @@ final class Turns {
             turn.hasPlace = require(line.places);
             turn.resume();
             return turn;
-        } catch (RegistryException e) {
+        } catch (RefusedException e) {
             turn.close();
             throw e;
         }
@@ -80,7 +67,7 @@ final class Turns {
 
     private static boolean require(Semaphore permits) {
         if (!acquire(permits, TimeUnit.SECONDS.toMillis(WAIT_S_MAX))) {
-            throw Code.UNAVAILABLE.because("The node is busy checking other batches.");
+            throw new RefusedException("the node is busy decoding other records", true);
         }
         return true;
     }
@@ -102,7 +89,7 @@ final class Turns {
         }
 
         private void resume() {
-            // A single record can't be interrupted, so a core may be held for long.
+            // A check that waits for memory or matches a pattern keeps its core meanwhile.
             hasCore = acquire(cores, STUCK_MS);
             hasSpare = !hasCore && acquire(spares, 0);
             if (!hasCore && !hasSpare) {
@@ -111,7 +98,12 @@ final class Turns {
             resumedNs = System.nanoTime();
         }
 
-        /** Called between records. May wait for other checks, and throws if this one has used up its time. */
+        /** Takes a wait for memory out of the time that this check has used. */
+        void waited(long nanos) {
+            resumedNs += nanos;
+        }
+
+        /** Called while the check works. May wait for other checks, and throws if this one has used up its time. */
         void next() {
             long now = System.nanoTime();
             if (now - resumedNs < SLICE_NS) {
@@ -120,7 +112,7 @@ final class Turns {
             usedNs += now - resumedNs;
             resumedNs = now;
             if (usedNs > TimeUnit.SECONDS.toNanos(CHECK_S_MAX)) {
-                throw new TooSlowException();
+                throw new RefusedException("decoding it takes more than " + CHECK_S_MAX + " s; send smaller batches", false);
             }
             if (hasCore && cores.hasQueuedThreads() && paused.tryAcquire()) {
                 hasCore = false;
