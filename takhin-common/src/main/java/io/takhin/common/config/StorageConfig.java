@@ -6,7 +6,7 @@ import java.time.Duration;
 /** Section {@code storage}. */
 @Doc("Storage of records.")
 public record StorageConfig(
-        @Setting(value = "always", dev = "interval")
+        @Setting("always")
         @Doc("When records are synced to disk: always before they are acknowledged, or at an interval; then a power"
                 + " loss (but not a crash of the process) can lose the last ones.")
         Flush flush,
