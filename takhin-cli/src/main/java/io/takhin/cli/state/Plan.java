@@ -13,9 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps from the cluster's state to the desired one. Deletions and changes of superusers come after everything
- * else, and the access control list comes last, because it may revoke permissions that the other steps need. Used once,
- * by one thread.
+ * The steps from the cluster's state to the desired one. Deletions come after the other steps. Then follow the access control list and the changes of superusers, because they may revoke permissions that all others need. Used once, by one thread.
  */
 final class Plan {
 
@@ -26,6 +24,7 @@ final class Plan {
     private final List<Step> steps = new ArrayList<>();
     private final List<Step> deletions = new ArrayList<>();
     private final List<Step> acls = new ArrayList<>();
+    private final List<Step> superusers = new ArrayList<>();
     private final List<String> unlisted = new ArrayList<>();
     private final List<String> resets = new ArrayList<>();
     private final List<String> differences = new ArrayList<>();
@@ -53,11 +52,15 @@ final class Plan {
     }
 
     /**
-     * Adds a change that runs with the deletions, after the other steps. A change to a superuser, for instance, may
-     * lock the caller out unless a new superuser has been created.
+     * Adds a change that runs with the deletions, after the other steps.
      */
     void addLate(Change change, Consumer<Boolean> run) {
         deletions.add(new Step(List.of(change), run));
+    }
+
+    /** Adds the change or the deletion of a superuser, who may be the caller. */
+    void addLast(Change change, Consumer<Boolean> run) {
+        superusers.add(new Step(List.of(change), run));
     }
 
     void addAcls(List<Change> changes, Consumer<Boolean> run) {
@@ -69,12 +72,12 @@ final class Plan {
         unlisted.add(thing);
     }
 
-    /** Notes a config that is not in the file, and that a step resets. */
+    /** Notes a config or a right that is not in the file, and that a step resets. */
     void resets(String config) {
         resets.add(config);
     }
 
-    /** The configs that the steps reset. A reset retention may delete records. */
+    /** The configs and rights that the steps reset. A reset retention may delete records. */
     List<String> resets() {
         return resets;
     }
@@ -124,6 +127,7 @@ final class Plan {
         var all = new ArrayList<>(steps);
         all.addAll(deletions);
         all.addAll(acls);
+        all.addAll(superusers);
         return all;
     }
 }

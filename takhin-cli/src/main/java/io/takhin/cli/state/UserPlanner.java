@@ -47,10 +47,7 @@ record UserPlanner(AdminClient client, Duration timeout, Path directory, Map<Str
                 change(user, known);
             }
         }
-        listed.stream()
-                .map(UserList.User::name)
-                .filter(name -> !named.contains(name))
-                .forEach(this::unlisted);
+        listed.stream().filter(user -> !named.contains(user.name())).forEach(this::unlisted);
     }
 
     private void create(ClusterState.User user) throws IOException {
@@ -79,31 +76,43 @@ record UserPlanner(AdminClient client, Duration timeout, Path directory, Map<Str
                 details.add("password from " + source(user));
             }
         }
-        if (user.superuser() != null && user.superuser() != known.superuser()) {
-            details.add("superuser: " + yesNo(known.superuser()) + " -> " + yesNo(user.superuser()));
+        var superuser = user.superuser();
+        if (superuser == null && known.superuser()) {
+            var right = "superuser right of user " + user.name();
+            if (plan.prune()) {
+                plan.resets(right);
+                superuser = false;
+            } else {
+                plan.unlisted(right);
+            }
+        }
+        if (superuser != null && superuser != known.superuser()) {
+            details.add("superuser: " + yesNo(known.superuser()) + " -> " + yesNo(superuser));
         }
         if (!details.isEmpty()) {
             var change = new Change(Action.ALTER, Kind.USER, user.name(), String.join(", ", details));
-            var run = put(user.name(), password, user.superuser(), UserPut.Before.EXISTING);
+            var run = put(user.name(), password, superuser, UserPut.Before.EXISTING);
             if (known.superuser()) {
-                plan.addLate(change, run);
+                plan.addLast(change, run);
             } else {
                 plan.add(change, run);
             }
         }
     }
 
-    private void unlisted(String user) {
+    private void unlisted(UserList.User user) {
         if (!plan.prune()) {
-            plan.unlisted("user " + user);
+            plan.unlisted("user " + user.name());
             return;
         }
-        add(
-                Action.DELETE,
-                user,
-                "",
-                dryRun ->
-                        client.call(SecurityMethods.USER_DELETE, new UserDelete.Request(user, true, dryRun), timeout));
+        var change = new Change(Action.DELETE, Kind.USER, user.name(), "");
+        Consumer<Boolean> run = dryRun ->
+                client.call(SecurityMethods.USER_DELETE, new UserDelete.Request(user.name(), true, dryRun), timeout);
+        if (user.superuser()) {
+            plan.addLast(change, run);
+        } else {
+            plan.add(change, run);
+        }
     }
 
     private Consumer<Boolean> put(

@@ -342,6 +342,25 @@ class ApplyTest {
     }
 
     @Test
+    void listsASuperuserRightThatTheFileLacksAndRevokesItLastWithPrune() {
+        // Given
+        var file = "{users: [{name: ops}], acls: []}";
+        var client = cluster();
+        var kept = new CliRun(cluster()).in(file);
+        var unconfirmed = new CliRun(cluster()).in(file);
+
+        // When, Then
+        assertEquals(ExitCode.OK, kept.run("apply", "-f", "-"), kept::err);
+        assertTrue(kept.out().contains("superuser right of user ops"), kept::out);
+        assertEquals(ExitCode.REFUSED, unconfirmed.run("apply", "-f", "-", "--prune"));
+        assertTrue(unconfirmed.err().contains("superuser right of user ops"), unconfirmed::err);
+        assertEquals(ExitCode.OK, new CliRun(client).in(file).run("apply", "-f", "-", "--prune", "--yes"));
+        assertEquals(
+                new UserPut.Request("ops", null, false, UserPut.Before.EXISTING, false),
+                client.requests().getLast());
+    }
+
+    @Test
     void createsTheNextSuperuserBeforeItDemotesThePresentOne() {
         var cli = new CliRun(cluster())
                 .env("P", "a secret")
