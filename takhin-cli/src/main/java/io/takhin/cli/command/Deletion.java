@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param question the confirmation for a reply, which lists what is deleted; empty if that is nothing
  * @param view prints the reply
  * @param item an item in messages, such as "topic"
+ * @param grows whether it also deletes the records that arrive while the question is open
  */
 public record Deletion<R extends Record>(
         Function<Boolean, R> request,
@@ -29,7 +30,19 @@ public record Deletion<R extends Record>(
         Function<R, List<@Nullable AdminError>> errors,
         Function<R, Optional<String>> question,
         View<R> view,
-        String item) {
+        String item,
+        boolean grows) {
+
+    /** A deletion that spares what arrives after the question. */
+    public Deletion(
+            Function<Boolean, R> request,
+            Function<R, R> confirmed,
+            Function<R, List<@Nullable AdminError>> errors,
+            Function<R, Optional<String>> question,
+            View<R> view,
+            String item) {
+        this(request, confirmed, errors, question, view, item, false);
+    }
 
     /**
      * Sends a dry run first and asks for confirmation, unless {@code --yes} or {@code --dry-run} is given; then deletes
@@ -68,10 +81,13 @@ public record Deletion<R extends Record>(
         Failures.ofAll(errors.apply(plan));
         var text = question.apply(plan);
         if (text.isPresent()) {
-            if (plan instanceof ChangeReport report) {
-                invocation.warnOf(report.consequences());
+            var asked = text.get() + "? This can't be undone.";
+            if (plan instanceof ChangeReport report && grows) {
+                invocation.confirmLoss(asked, report.consequences(), () -> ((ChangeReport) request.apply(true)).consequences());
+            } else {
+                invocation.warnOf(plan instanceof ChangeReport report ? report.consequences() : null);
+                invocation.confirm(asked);
             }
-            invocation.confirm(text.get() + "? This can't be undone.");
         }
         return plan;
     }

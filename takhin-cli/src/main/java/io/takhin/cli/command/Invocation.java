@@ -1,5 +1,6 @@
 package io.takhin.cli.command;
 
+import java.util.function.Supplier;
 import io.takhin.cli.console.Console;
 import io.takhin.cli.console.Prompt;
 import io.takhin.cli.console.Style;
@@ -107,11 +108,32 @@ public final class Invocation {
         if (!dryRun && !globals.yes()) {
             var consequences = request.apply(true).consequences();
             if (consequences != null && Consequence.anyLoss(consequences)) {
-                warnOf(consequences);
-                confirm(question);
+                confirmLoss(question, consequences, () -> request.apply(true).consequences());
             }
         }
         return request.apply(dryRun);
+    }
+
+    /**
+     * Shows consequences and asks for confirmation. A question can stay open for hours while records arrive, so it is
+     * asked again as long as the loss has grown substantially meanwhile.
+     *
+     * @param current gets the consequences by another dry run
+     */
+    public void confirmLoss(
+            String question, @Nullable List<Consequence> first, Supplier<@Nullable List<Consequence>> current)
+            throws InterruptedException {
+        var shown = first;
+        while (true) {
+            warnOf(shown);
+            confirm(question);
+            var now = globals.yes() ? shown : current.get();
+            if (!Consequence.hasGrown(shown, now)) {
+                return;
+            }
+            warn("records have arrived since the question, so nothing was changed yet");
+            shown = now;
+        }
     }
 
     /** Adds a line to print on standard error after everything else, including an error. */

@@ -70,7 +70,7 @@ public record ApplyCommand(Clients clients) implements Command {
                 invocation.print(ApplyResult.VIEW, plan.result(true, changes));
                 return;
             }
-            confirmLosses(invocation, changes, plan);
+            confirmLosses(invocation, changes, plan, steps);
             run(invocation, steps, plan);
         }
     }
@@ -109,18 +109,24 @@ public record ApplyCommand(Clients clients) implements Command {
         return plan;
     }
 
-    private static void confirmLosses(Invocation invocation, List<Change> changes, Plan plan)
+    private static void confirmLosses(Invocation invocation, List<Change> changes, Plan plan, List<Plan.Step> steps)
             throws InterruptedException {
         var resources = changes.stream()
                 .filter(change -> change.action() == Action.DELETE)
                 .map(Change::text);
         var deleted = Stream.concat(resources, plan.resets().stream()).collect(Collectors.joining(", "));
-        invocation.warnOf(plan.consequences());
-        if (!deleted.isEmpty()) {
-            invocation.confirm("Delete what is not in the file: " + deleted + "? This can't be undone.");
-        } else if (Consequence.anyLoss(plan.consequences())) {
-            invocation.confirm("Apply the file?");
+        if (deleted.isEmpty() && !Consequence.anyLoss(plan.consequences())) {
+            invocation.warnOf(plan.consequences());
+            return;
         }
+        var question = deleted.isEmpty()
+                ? "Apply the file?"
+                : "Delete what is not in the file: " + deleted + "? This can't be undone.";
+        invocation.confirmLoss(question, plan.consequences(), () -> {
+            plan.forgetConsequences();
+            steps.forEach(step -> step.run().accept(true));
+            return plan.consequences();
+        });
     }
 
     private static void run(Invocation invocation, List<Plan.Step> steps, Plan plan) throws IOException {

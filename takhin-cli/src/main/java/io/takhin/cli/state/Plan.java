@@ -99,6 +99,11 @@ final class Plan {
         }
     }
 
+    /** Prepares for further dry runs. */
+    void forgetConsequences() {
+        consequences.clear();
+    }
+
     /** What the dry runs of the steps have found. */
     List<Consequence> consequences() {
         return List.copyOf(consequences);

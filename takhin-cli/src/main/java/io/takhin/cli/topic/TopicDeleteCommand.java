@@ -61,7 +61,8 @@ public record TopicDeleteCommand(Clients clients) implements Command {
                         reply -> reply.topics().stream().map(Deleted::error).toList(),
                         TopicDeleteCommand::question,
                         VIEW,
-                        "topic")
+                        "topic",
+                        true)
                 .run(invocation, invocation.get(DryRun.OPTION));
     }
 

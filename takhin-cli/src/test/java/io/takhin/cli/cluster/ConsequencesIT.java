@@ -80,16 +80,18 @@ class ConsequencesIT {
             // Then
             outputs.forEach(err -> assertHas(
                     err,
-                    "a retention of 1d, 70 records of topic orders can be deleted",
+                    "retention.ms goes from 7d to 1d, so up to 70 records of topic orders can be deleted at once",
+"up to 30 records of topic orders can be deleted earlier than before, when they are 1d old",
                     "group billing has not read 50 of these"));
         }
         assertHas(
                 operator.run(ExitCode.REFUSED, "topic set-defaults -c retention.ms=1d")
                         .err(),
-                "a retention of 1d,",
+                "from 7d to 1d,",
                 "orders");
         assertFalse(operator.run("export").out().contains("86400000"));
-        assertEquals("", operator.run("topic alter orders -c retention.ms=4d").err());
+        assertHas(operator.run(ExitCode.REFUSED, "topic alter orders -c retention.ms=4d").err(), "up to 100 records of topic orders can be deleted earlier", "group billing has not read 80 of these");
+ assertEquals("", operator.run("topic alter orders -c retention.ms=8d").err());
         assertHas(operator.run("topic alter orders -c retention.ms=1d --yes").err(), "70 records");
         assertHas(operator.run("export").out(), "86400000");
         assertHas(operator.run(ways.getLast()).out(), "unchanged");
@@ -106,7 +108,7 @@ class ConsequencesIT {
                 .err();
 
         // Then
-        assertHas(err, "is 10m 4s", "write retention.ms=7d", "all 5 records of topic fresh");
+        assertHas(err, "is 10m 4s", "write retention.ms=7d", "up to 5 records of topic fresh");
         assertHas(operator.run("topic create later -c retention.ms=604800").err(), "write retention.ms=7d");
         assertHas(
                 operator.run(ExitCode.USAGE, "topic alter fresh -c retention.ms=1w")
@@ -124,25 +126,24 @@ class ConsequencesIT {
         assertHas(
                 operator.run(ExitCode.REFUSED, "topic alter archive --remove retention.ms")
                         .err(),
-                "7d, 500 records");
+                "from unlimited to 7d, so up to 500 records");
         assertHas(
                 operator.run(ExitCode.REFUSED, "topic alter archive -c retention.bytes=1KiB")
                         .err(),
-                "1.0 KiB per partition");
+                "to 1.0 KiB, so up to", "at once");
         assertHas(
                 operator.run(ExitCode.REFUSED, "topic alter archive -c cleanup.policy=compact")
                         .err(),
                 "newest record of each key");
-        assertHas(operator.run("topic delete archive --dry-run").err(), "deletes 500 records of topic archive");
-        assertHas(operator.run("topic trim archive --to 10 --dry-run").err(), "deletes 10 records of topic archive");
+        assertHas(operator.run("topic delete archive --dry-run").err(), "deletes up to 500 records of topic archive");
+        assertHas(operator.run("topic trim archive --to 10 --dry-run").err(), "deletes up to 10 records of topic archive");
         assertHas(
                 operator.run("topic add-partitions archive --total 2 --dry-run").err(), "get another partition");
         assertHas(
                 operator.run(ExitCode.REFUSED, "topic alter archive -c retention.ms=90d")
                         .err(),
-                "had no age limit so far");
-        assertEquals(
-                "", operator.run("topic alter archive -c retention.bytes=1GiB").err());
+                "from unlimited to 90d");
+        assertHas(operator.run(ExitCode.REFUSED, "topic alter archive -c retention.bytes=1GiB").err(), "earlier than before");
     }
 
     @Test

@@ -7,7 +7,25 @@ import org.jspecify.annotations.Nullable;
 @Doc("An effect of a change that its author may not expect.")
 public record Consequence(
         @Doc("Its kind.") Kind kind,
-        @Doc("One sentence for the user.") String message) {
+        @Doc("One sentence for the user.") String message,
+        @Doc("The most records that it deletes; absent if they are not counted.") @Nullable Long records) {
+
+    /** A loss has grown substantially if it is larger by this share. */
+    private static final double GROWTH = 0.1;
+
+    /** A consequence without a number of records. */
+    public Consequence(Kind kind, String message) {
+        this(kind, message, null);
+    }
+
+    /** Whether a change would now delete substantially more records than a user was shown. */
+    public static boolean hasGrown(@Nullable List<Consequence> shown, @Nullable List<Consequence> now) {
+        return records(now) > records(shown) * (1 + GROWTH);
+    }
+
+    private static long records(@Nullable List<Consequence> all) {
+        return all == null ? 0 : all.stream().mapToLong(each -> each.records == null ? 0 : each.records).sum();
+    }
 
     /** Kinds of consequences. */
     public enum Kind {

@@ -127,7 +127,7 @@ class WebUiDailyWorkIT {
 
             // When: somebody creates the topic again while the question is open
             tab.click("[data-test=delete]");
-            tab.awaitText(EFFECT, "this deletes 2 records of topic orders");
+            tab.awaitText(EFFECT, "this deletes up to 2 records of topic orders");
             admin.deleteTopics(List.of("orders")).all().get(1, TimeUnit.MINUTES);
             daemon.createTopic("orders", 1, 1, Map.of());
             tab.click(APPLY);

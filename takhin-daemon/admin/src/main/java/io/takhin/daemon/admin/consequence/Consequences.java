@@ -1,5 +1,6 @@
 package io.takhin.daemon.admin.consequence;
 
+import java.util.function.LongFunction;
 import io.takhin.common.admin.Consequence;
 import io.takhin.common.admin.Consequence.Kind;
 import io.takhin.common.admin.group.ConsumerGroupLag;
@@ -32,9 +33,6 @@ import java.util.stream.Stream;
  */
 public record Consequences(Partitions backend, Readers readers, InstantSource clock) {
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
-
-    /** A retention below this deletes even new records before anybody notices. */
-    private static final Duration SOON = Duration.ofHours(1);
 
     /** Measures the lag of all consumer groups in some topics. */
     @FunctionalInterface
@@ -93,18 +91,22 @@ public record Consequences(Partitions backend, Readers readers, InstantSource cl
         return found;
     }
 
+    /** A retention, and those of its limits that are lowered. */
+    private record Shortening(Retention earlier, Retention limits) {}
+
     /** Of shorter retention and of compaction. */
     public List<Consequence> ofConfigs(List<Reconfigured> topics, Call call) {
         var found = new ArrayList<Consequence>();
-        var byLimits = new LinkedHashMap<Retention, List<TopicState>>();
+        var byLimits = new LinkedHashMap<Shortening, List<TopicState>>();
         for (var each : topics) {
             DeadLetterTopics.obstacle(each.after())
                     .filter(obstacle ->
                             !DeadLetterTopics.obstacle(each.before()).equals(Optional.of(obstacle)))
                     .ifPresent(obstacle -> found.addAll(ofLostDeadLetterTopic(each.topic(), "if it " + obstacle)));
-            var lowered = Retention.of(each.after()).below(Retention.of(each.before()));
+            var earlier = Retention.of(each.before());
+            var lowered = Retention.of(each.after()).below(earlier);
             if (!lowered.isUnlimited()) {
-                byLimits.computeIfAbsent(lowered, _ -> new ArrayList<>()).add(each.topic());
+                byLimits.computeIfAbsent(new Shortening(earlier, lowered), _ -> new ArrayList<>()).add(each.topic());
             }
         }
         var brief = call.briefly(LOOKUP_TIMEOUT);
@@ -118,44 +120,43 @@ public record Consequences(Partitions backend, Readers readers, InstantSource cl
         return found;
     }
 
-    private List<Consequence> ofRetention(Retention limits, List<TopicState> topics, Call brief, Call call) {
+    private List<Consequence> ofRetention(Shortening change, List<TopicState> topics, Call brief, Call call) {
         var found = new ArrayList<Consequence>();
         var stored = before(topics, OffsetSpec.END, brief, call);
         if (stored.isEmpty()) {
             return found;
         }
+        var limits = change.limits;
         if (limits.ms() != Retention.UNLIMITED) {
-            var age = Amounts.time(limits.ms());
-            boolean isShort = limits.ms() < SOON.toMillis() || Surprises.looksLikeSeconds(Long.toString(limits.ms()));
-            var expired = isShort
-                    ? stored
-                    : before(
-                            topics,
-                            new OffsetSpec(OffsetSpec.Kind.TIME, Math.max(0, clock.millis() - limits.ms())),
-                            brief,
-                            call);
-            if (!expired.isEmpty()) {
-                found.add(deletes("with a retention of " + age + ", "
-                        + (isShort
-                                ? "all " + expired.text() + " can be deleted within that time"
-                                : expired.text() + " can be deleted at once")));
-                found.addAll(expired.ofConsumers(readers, group -> needsOriginals(group, call)));
-            } else if (limits.wasPermanent()) {
-                found.add(deletes("the " + stored.text() + " had no age limit so far, and can be deleted when they are "
-                        + age + " old"));
-            }
+            var cause = goes("retention.ms", change.earlier.ms(), limits.ms(), Amounts::time);
+            var cut = new OffsetSpec(OffsetSpec.Kind.TIME, Math.max(0, clock.millis() - limits.ms()));
+            found.addAll(of(before(topics, cut, brief, call), cause, " can be deleted at once", call));
+            found.addAll(of(
+                    between(topics, cut, OffsetSpec.END, brief, call),
+                    cause,
+                    " can be deleted earlier than before, when they are " + Amounts.time(limits.ms()) + " old",
+                    call));
         }
         if (limits.bytes() != Retention.UNLIMITED) {
-            surplus(limits.bytes(), topics, brief, call).ifPresent(found::add);
+            var cause = goes("retention.bytes", change.earlier.bytes(), limits.bytes(), Amounts::bytes);
+            surplus(limits.bytes(), topics, brief, call)
+                    .ifPresent(text -> found.add(deletes(cause + text + " can be deleted at once")));
+            found.add(stored.deletion(cause, " can be deleted earlier than before, while their partition is larger"));
         }
         if (limits.compactionLagMs() != Retention.UNLIMITED) {
-            found.add(deletes("compaction keeps only the newest record of each key among the " + stored.text()
-                    + ", and deletes records without a key"));
+            found.add(stored.deletion(
+                    "compaction keeps only the newest record of each key among ", ", and deletes records without a key"));
         }
         return found;
     }
 
-    private Optional<Consequence> surplus(long limit, List<TopicState> topics, Call brief, Call call) {
+    private static String goes(String config, long earlier, long now, LongFunction<String> unit) {
+        return config + " goes from " + (earlier == Retention.UNLIMITED ? "unlimited" : unit.apply(earlier)) + " to "
+                + unit.apply(now) + ", so ";
+    }
+
+    /** Describes the bytes of these topics' partitions beyond a limit; empty if there are none. */
+    private Optional<String> surplus(long limit, List<TopicState> topics, Call brief, Call call) {
         var bytes = new TreeMap<String, Long>();
         for (var topic : topics) {
             for (var status : topic.partitions().map(backend::fetchStatus).toList()) {
@@ -168,8 +169,8 @@ public record Consequences(Partitions backend, Readers readers, InstantSource cl
         long total = bytes.values().stream().mapToLong(Long::longValue).sum();
         return total == 0
                 ? Optional.empty()
-                : Optional.of(deletes("a retention of " + Amounts.bytes(limit) + " per partition deletes up to "
-                        + Amounts.bytes(total) + " of the oldest records of " + Losses.topics(bytes.keySet(), call)));
+                : Optional.of("up to " + Amounts.bytes(total) + " of the oldest records of "
+                        + Losses.topics(bytes.keySet(), call));
     }
 
     /** Of deleting topics. */
@@ -252,9 +253,13 @@ public record Consequences(Partitions backend, Readers readers, InstantSource cl
     }
 
     private List<Consequence> of(Losses losses, Call call) {
+        return of(losses, "this deletes ", "", call);
+    }
+
+    private List<Consequence> of(Losses losses, String before, String after, Call call) {
         var found = new ArrayList<Consequence>();
         if (!losses.isEmpty()) {
-            found.add(deletes("this deletes " + losses.text()));
+            found.add(losses.deletion(before, after));
             found.addAll(losses.ofConsumers(readers, group -> needsOriginals(group, call)));
         }
         return found;
@@ -278,14 +283,19 @@ public record Consequences(Partitions backend, Readers readers, InstantSource cl
 
     /** The records of these topics before an offset. */
     private Losses before(List<TopicState> topics, OffsetSpec end, Call brief, Call call) {
+        return between(topics, OffsetSpec.START, end, brief, call);
+    }
+
+    private Losses between(List<TopicState> topics, OffsetSpec start, OffsetSpec end, Call brief, Call call) {
         var losses = new Losses(call);
         var offsets = new Offsets(backend);
         for (var topic : topics) {
             var partitions = topic.partitions().toList();
             var ranges = offsets.ranges(partitions, Isolation.READ_UNCOMMITTED, brief);
+            var starts = offsets.resolve(partitions, ranges, start, brief);
             var ends = offsets.resolve(partitions, ranges, end, brief);
             for (int i = 0; i < partitions.size(); i++) {
-                losses.add(topic.name(), i, ranges.get(i).start(), ends.get(i));
+                losses.add(topic.name(), i, starts.get(i), ends.get(i));
             }
             if (brief.left().isZero()) {
                 throw TakhinException.of(ErrorCode.DEADLINE, "timed out while counting them");

@@ -51,10 +51,18 @@ final class Losses {
         return records.isEmpty();
     }
 
-    /** Such as "500 records of topic orders". */
+    /** Their deletion, as a sentence with their number and topics between two parts. */
+    Consequence deletion(String before, String after) {
+        return new Consequence(Consequence.Kind.DELETES_RECORDS, before + text() + after, total());
+    }
+
+    private long total() {
+        return records.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Such as "up to 500 records of topic orders". */
     String text() {
-        long total = records.values().stream().mapToLong(Long::longValue).sum();
-        return Amounts.count(total, "record") + " of " + topics(records.keySet(), call);
+        return "up to " + Amounts.count(total(), "record") + " of " + topics(records.keySet(), call);
     }
 
     /** Such as "topic orders" or "3 topics (a, b, c)", without the names that the sender may not see. */

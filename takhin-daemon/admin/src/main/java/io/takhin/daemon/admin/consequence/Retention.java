@@ -9,9 +9,8 @@ import java.util.Map;
  * @param ms the age at which records are deleted, {@link #UNLIMITED} for none
  * @param bytes the size of a partition above which records are deleted, {@link #UNLIMITED} for none
  * @param compactionLagMs the age at which compaction deletes superseded records, {@link #UNLIMITED} for none
- * @param wasPermanent whether records had no age limit before the change; see {@link #below}
  */
-record Retention(long ms, long bytes, long compactionLagMs, boolean wasPermanent) {
+record Retention(long ms, long bytes, long compactionLagMs) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
     /** The retention of a topic for which these configs are set. All values must be valid. */
@@ -23,8 +22,7 @@ record Retention(long ms, long bytes, long compactionLagMs, boolean wasPermanent
         return new Retention(
                 limit(policy.contains("delete"), configs.getOrDefault("retention.ms", "-1")),
                 limit(policy.contains("delete"), configs.getOrDefault("retention.bytes", "-1")),
-                limit(policy.contains("compact"), configs.getOrDefault("min.compaction.lag.ms", "0")),
-                false);
+                limit(policy.contains("compact"), configs.getOrDefault("min.compaction.lag.ms", "0")));
     }
 
     private static long limit(boolean applies, String value) {
@@ -37,8 +35,7 @@ record Retention(long ms, long bytes, long compactionLagMs, boolean wasPermanent
         return new Retention(
                 ms < earlier.ms ? ms : UNLIMITED,
                 bytes < earlier.bytes ? bytes : UNLIMITED,
-                compactionLagMs < earlier.compactionLagMs ? compactionLagMs : UNLIMITED,
-                earlier.ms == UNLIMITED);
+                compactionLagMs < earlier.compactionLagMs ? compactionLagMs : UNLIMITED);
     }
 
     boolean isUnlimited() {

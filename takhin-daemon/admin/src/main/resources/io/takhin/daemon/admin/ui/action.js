@@ -31,16 +31,23 @@ export const invalid = message => new CallError({ code: 'usage', message, applie
  *   the preview has shown; by default it sends the same request
  * @property {(reply: object) => object[]} [parts] the results within a reply, each of which has a change or an error
  * @property {string} [deletes] the text of the button that applies a change which can't be undone
+ * @property {boolean} [spares] whether the change spares the records that arrive after the preview
  * @property {string} [leaveTo] where to go after the change, because the view no longer exists
  */
 
 const LOSSES = ['deletes-records', 'removes-replicas'];
 
+/** @type {(reply: {consequences?: {records?: number}[]}) => number} */
+const lostRecords = ({ consequences = [] }) => consequences.reduce((sum, { records = 0 }) => sum + records, 0);
+
+/** As in the commands, a loss has grown substantially if it is larger by this factor. */
+const GROWTH = 1.1;
+
 function Dialog({ title, method, initial = {}, form, request, command, effect, onDone, onClose, ...props }) {
-  const { confirmed = (send, body) => send(body), parts = () => [], deletes, leaveTo } = props;
+  const { confirmed = (send, body) => send(body), parts = () => [], deletes, spares, leaveTo } = props;
   const dialog = useRef(null);
   const [values, setValues] = useState(initial);
-  const [{ busy, body, reply, problem, applying }, setStep] = useState({});
+  const [{ busy, body, reply, problem, applying, grown }, setStep] = useState({});
   const unchanged = reply?.change === 'unchanged';
   const consequences = reply?.consequences ?? [];
   const losing = deletes || consequences.some(({ kind }) => LOSSES.includes(kind));
@@ -49,6 +56,13 @@ function Dialog({ title, method, initial = {}, form, request, command, effect, o
     try {
       const sent = apply ? body : await request(values);
       const post = each => call(method, { ...each, dryRun: !apply }, { timeoutMs: TIMEOUT_MS });
+      if (apply && losing && !spares) {
+        const now = await call(method, { ...sent, dryRun: true }, { timeoutMs: TIMEOUT_MS });
+        if (lostRecords(now) > lostRecords(reply) * GROWTH) {
+          setStep({ body: sent, reply: { ...reply, consequences: now.consequences }, grown: true });
+          return;
+        }
+      }
       const result = await (apply ? confirmed(post, sent, reply) : post(sent));
       const failed = parts(result).find(part => part.error);
       if (failed) throw new CallError({ ...failed.error, ...(apply && parts(result).length > 1 && { applied: 'unknown' }) });
@@ -91,6 +105,7 @@ function Dialog({ title, method, initial = {}, form, request, command, effect, o
         'div',
         { role: 'status', 'data-test': 'effect' },
         problem && h('p', { class: 'problem' }, outcome + explained(problem)),
+        grown && h('p', { class: 'problem' }, 'Records have arrived since the preview, so nothing was changed yet.'),
         reply && [
           h(
             'p',

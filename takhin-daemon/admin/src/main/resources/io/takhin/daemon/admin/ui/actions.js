@@ -273,7 +273,7 @@ export const EmptyTopic = ({ name, onDone }) =>
     request: () => ({ name, to: 'end' }),
     command: () => ({ words: words('topic trim', name, '--to', 'end') }),
     parts: reply => reply.partitions,
-    // Records that have arrived since the preview stay.
+    spares: true,
     confirmed: async (send, _, { id, partitions: planned }) => {
       const partitions = [];
       for (const { partition, after } of planned.filter(each => each.after > each.before)) {
