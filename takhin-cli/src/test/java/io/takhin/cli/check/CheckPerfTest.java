@@ -51,7 +51,7 @@ class CheckPerfTest {
     private record TicketStream(LongConsumer tickets) implements ProduceStream {
         @Override
         public ProduceMessage.Opened opened() {
-            return new ProduceMessage.Opened("id", 1, 7, 0, 1 << 20);
+            return new ProduceMessage.Opened("id", 1, 7, 0, 1 << 20, null);
         }
 
         @Override

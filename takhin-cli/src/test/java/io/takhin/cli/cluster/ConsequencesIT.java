@@ -98,6 +98,27 @@ class ConsequencesIT {
     }
 
     @Test
+    void produceRefusesRecordsThatRetentionWouldDeleteAtOnce() throws IOException {
+        // Given
+        var old = (System.currentTimeMillis() - Duration.ofDays(30).toMillis()) + ",last month\n";
+        var file = Files.writeString(directory.resolve("export"), old);
+        var produce = " -f %d,%v\\n --file " + file;
+        operator.run("topic create week");
+        operator.run("topic create year -c retention.ms=365d");
+        operator.run("topic create stamped -c message.timestamp.type=LogAppendTime");
+
+        // When
+        var err = operator.run(ExitCode.BAD_DATA, "produce week" + produce).err();
+
+        // Then
+        assertHas(err, "deletes records after 7d", "--allow-expired");
+        assertEquals("", operator.run("consume week --to end").out());
+        operator.run("produce week --allow-expired" + produce);
+        operator.run("produce year" + produce);
+        operator.run("produce stamped" + produce);
+    }
+
+    @Test
     void aWeekInSecondsIsQuestionedAlthoughNoRecordIsThatOld() {
         // Given
         operator.run("topic create fresh");

@@ -212,7 +212,7 @@ public final class FakeTopics {
 
         @Override
         public ProduceMessage.Opened opened() {
-            return new ProduceMessage.Opened("id", topics.get(topic).size(), PRODUCER_ID, 0, batchBytesMax);
+            return new ProduceMessage.Opened("id", topics.get(topic).size(), PRODUCER_ID, 0, batchBytesMax, null);
         }
 
         @Override

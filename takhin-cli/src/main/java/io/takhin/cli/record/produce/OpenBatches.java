@@ -1,5 +1,6 @@
 package io.takhin.cli.record.produce;
 
+import io.takhin.common.config.Amounts;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.record.batch.BatchBuilder;
 import io.takhin.cli.record.batch.Codec;
@@ -75,6 +76,15 @@ final class OpenBatches {
                     + "; raise its max.message.bytes";
         }
         return "";
+    }
+
+    /** Why retention would delete a record of this age at once; empty if it would not. */
+    String expiry(long ageMs) {
+        var retentionMs = writer.opened().retentionMs();
+        return retentionMs == null || ageMs <= retentionMs
+                ? ""
+                : "it is " + Amounts.time(ageMs) + " old, but topic " + topic + " deletes records after "
+                        + Amounts.time(retentionMs) + "; raise its retention.ms, or add --allow-expired";
     }
 
     /** The bytes of a batch with only this record: an upper bound if that is within the limit, else measured. */

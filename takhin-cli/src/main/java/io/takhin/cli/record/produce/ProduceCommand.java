@@ -71,6 +71,8 @@ public record ProduceCommand(Clients clients) implements Command {
             Values::count);
     private static final Option<Boolean> KEEP_PARTITION =
             Option.flag("--keep-partition", "use the partition in each record (jsonl; implied by a format with %p)");
+    private static final Option<Boolean> ALLOW_EXPIRED = Option.flag(
+            "--allow-expired", "also write records whose timestamps are older than the retention of their topic");
     private static final Option<Codec> COMPRESSION =
             Option.choice("--compression", "CODEC", "none, gzip, snappy, lz4 or zstd (default: none)", Codec.NONE);
     private static final Option<Acks> ACKS = Option.choice(
@@ -99,6 +101,8 @@ public record ProduceCommand(Clients clients) implements Command {
                         + " are written. --on-error skip ignores such records, and the exit code is 11. After a"
                         + " failure, the last line on standard error says how many records were written; -o json"
                         + " has the numbers for scripts.")
+                .details("A record counts as malformed if its timestamp is older than the retention of its topic,"
+                        + " which would delete it within minutes.")
                 .details("After a lost connection it reconnects and retries what was in flight; no record is"
                         + " written twice. If it is unknown at the end whether some records were"
                         + " written, it exits 9 and says so.")
@@ -113,6 +117,7 @@ public record ProduceCommand(Clients clients) implements Command {
                         HEADER,
                         PARTITION,
                         KEEP_PARTITION,
+                        ALLOW_EXPIRED,
                         COMPRESSION,
                         ACKS,
                         ON_ERROR,
@@ -232,6 +237,7 @@ public record ProduceCommand(Clients clients) implements Command {
                 invocation.get(PARTITION),
                 keep,
                 false,
+                invocation.get(ALLOW_EXPIRED),
                 invocation.get(KEY).map(key -> encoding.defaultKey(key.getBytes(StandardCharsets.UTF_8))),
                 invocation.get(HEADER).stream()
                         .map(header -> Map.entry(

@@ -37,6 +37,7 @@ final class RecordAccumulator {
      * @param topic topic for all records, overriding their own
      * @param keepPartition whether to use a record's own partition
      * @param keepNoTimestamp whether a negative timestamp is kept instead of replaced with the current time
+     * @param allowExpired whether a record may be older than the retention of its topic
      * @param key default key
      * @param headers headers added to each record
      */
@@ -45,6 +46,7 @@ final class RecordAccumulator {
             Optional<Integer> partition,
             boolean keepPartition,
             boolean keepNoTimestamp,
+            boolean allowExpired,
             Optional<byte[]> key,
             List<Map.Entry<byte[], byte[]>> headers) {}
 
@@ -120,6 +122,9 @@ final class RecordAccumulator {
             record.headerValue(index).set(header.getValue());
         }
         var problem = batches.problem(record);
+        if (problem.isEmpty() && record.timestampMs() >= 0 && !defaults.allowExpired()) {
+            problem = batches.expiry(nowMs - record.timestampMs());
+        }
         if (!problem.isEmpty()) {
             throw new BadRecordException(at, problem);
         }

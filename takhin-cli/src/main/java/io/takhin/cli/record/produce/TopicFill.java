@@ -115,7 +115,7 @@ public final class TopicFill {
                 client,
                 delivery,
                 new RecordAccumulator.Defaults(
-                        Optional.of(topic), Optional.empty(), true, true, Optional.empty(), List.of()),
+                        Optional.of(topic), Optional.empty(), true, true, true, Optional.empty(), List.of()),
                 tally,
                 invocation.console().clock());
         var input = new Input(source.apply(destination), destination);

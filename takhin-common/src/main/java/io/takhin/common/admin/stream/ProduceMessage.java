@@ -1,5 +1,6 @@
 package io.takhin.common.admin.stream;
 
+import org.jspecify.annotations.Nullable;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.json.Doc;
 
@@ -15,7 +16,10 @@ public sealed interface ProduceMessage {
             long producerId,
 
             @Doc("The producer epoch for the batches.") int producerEpoch,
-            @Doc("Maximum size of a batch, in bytes.") int batchBytesMax)
+            @Doc("Maximum size of a batch, in bytes.") int batchBytesMax,
+
+            @Doc("The age, by a record's own timestamp, at which retention deletes it, in ms; absent if there is none.")
+            @Nullable Long retentionMs)
             implements ProduceMessage {}
 
     /** A frame of batches was written with the requested durability. */

@@ -1,5 +1,7 @@
 package io.takhin.daemon.admin.stream;
 
+import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.stream.Frame;
 import io.takhin.common.admin.stream.ProduceMessage;
@@ -54,7 +56,8 @@ record ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appe
                 topic.partitionCount(),
                 producerId(open, call),
                 0,
-                Math.min(ports.rules().batchBytesMax(topic.configs()), Frame.BATCHES_BYTES_MAX));
+                Math.min(ports.rules().batchBytesMax(topic.configs()), Frame.BATCHES_BYTES_MAX),
+ retentionMs(topic));
         try (var client = security.clients().connect(ClientRegistry.Identity.ofAdmin(caller, "produce"))) {
             new ProduceSession(
                             exchange,
@@ -65,6 +68,16 @@ record ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appe
                             bytes -> security.quotas().delayAppend(caller, bytes))
                     .run(opened, ports.backend().get());
         }
+    }
+
+    private @Nullable Long retentionMs(TopicState topic) {
+        var configs = new HashMap<String, String>();
+        ports.rules().effective(topic.configs()).forEach(config -> configs.put(config.name(), config.value()));
+        long ms = Long.parseLong(configs.getOrDefault("retention.ms", "-1").trim());
+        boolean expires = ms >= 0
+                && configs.getOrDefault("cleanup.policy", "").contains("delete")
+                && !"LogAppendTime".equals(configs.get("message.timestamp.type"));
+        return expires ? ms : null;
     }
 
     private static CompletableFuture<Outcome<Appended>> append(
@@ -102,7 +115,7 @@ record ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appe
                         options.memory(),
                         _ -> 0)
                 .run(
-                        new ProduceMessage.Opened(topicId, topic.partitionCount(), -1, 0, Frame.BATCHES_BYTES_MAX),
+                        new ProduceMessage.Opened(topicId, topic.partitionCount(), -1, 0, Frame.BATCHES_BYTES_MAX, null),
                         ports.backend().get());
     }
 
