@@ -246,6 +246,7 @@ public final class DataDirectory implements AutoCloseable {
     public void linkRaftLog(String configured) throws IOException {
         RaftVolume.link(path, configured);
         lockRaftLog();
+        new LogsStamp(path).claimRaftLog();
     }
 
     private void lockRaftLog() {

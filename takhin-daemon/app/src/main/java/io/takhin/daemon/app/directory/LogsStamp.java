@@ -1,5 +1,6 @@
 package io.takhin.daemon.app.directory;
 
+import java.util.function.UnaryOperator;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -26,6 +27,8 @@ import java.util.concurrent.TimeUnit;
  * Ties a data directory to the volume of its partition logs: the volume is changed only through the data directory that
  * has last used it, in its newest state. The link to the volume can't show that, because copies of the directory have
  * the same link, and disks can be exchanged.
+ *
+ * <p>A Raft log that is elsewhere gets a stamp too, for its owner only: it has its own marks against a rollback.
  *
  * <p>A node whose logs are elsewhere writes a stamp at its start and once a minute, first to the data directory and
  * then to the volume. So the volume's time is never the later one. A missing or unreadable stamp shows nothing.
@@ -64,6 +67,7 @@ public final class LogsStamp implements AutoCloseable {
      * @throws TakhinException with REFUSED if another data directory has last used it
      */
     void requireOwner() throws IOException {
+        requireRaftOwner(NodeVolumes.raft(data));
         var found = read(volume).orElse(null);
         if (found == null) {
             return;
@@ -74,14 +78,43 @@ public final class LogsStamp implements AutoCloseable {
             throw TakhinException.of(ErrorCode.REFUSED, problem + " of another node")
                     .withHint("mount this node's own disk, or an empty one if that is lost");
         }
-        var otherLink = NodeVolumes.logs(found.directory);
-        if (Files.isDirectory(otherLink)
-                && Files.isSameFile(otherLink, logs)
-                && !Files.isSameFile(found.directory, data)) {
+        if (isOfOther(found, NodeVolumes::logs, logs)) {
             throw TakhinException.of(ErrorCode.REFUSED, problem + ", and " + data + " only links to them")
                     .withHint("give this directory logs of its own, or delete it. If it replaces the other"
                             + " directory, stop that node and delete or rename its directory");
         }
+    }
+
+    /** The same for the directory of a Raft log, which this data directory uses or is about to use. */
+    void requireRaftOwner(Path raft) throws IOException {
+        var found = read(raft.resolve("." + FILE)).orElse(null);
+        if (found != null && isOfOther(found, NodeVolumes::raft, raft)) {
+            throw TakhinException.of(
+                            ErrorCode.REFUSED,
+                            "the Raft log in " + raft.toRealPath() + " belongs to the data directory " + found.directory
+                                    + ", and " + data + " would change it")
+                    .withHint("replace the link " + NodeVolumes.raft(data) + " by a copy of that log, and unset"
+                            + " raft.dir. If this directory replaces the other one, stop that node and delete or"
+                            + " rename its directory");
+        }
+    }
+
+    /** Whether the data directory in a stamp is another one than this, and still links to the volume. */
+    private boolean isOfOther(Stamp stamp, UnaryOperator<Path> link, Path used) throws IOException {
+        var otherLink = link.apply(stamp.directory);
+        return Files.isDirectory(otherLink) && Files.isSameFile(otherLink, used) && !Files.isSameFile(stamp.directory, data);
+    }
+
+    /** Names this data directory as the owner of its Raft log, if that is elsewhere. A failure is logged. */
+    void claimRaftLog() {
+        var raft = NodeVolumes.raft(data);
+        if (Files.isSymbolicLink(raft)) {
+            writes.runIfDue(() -> DurableFiles.replace(raft.resolve("." + FILE), content(Instant.now(), "")));
+        }
+    }
+
+    private byte[] content(Instant time, String pair) throws IOException {
+        return (time + "\n" + pair + "\n" + data.toRealPath() + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /**
@@ -131,7 +164,7 @@ public final class LogsStamp implements AutoCloseable {
                 .filter(now::isBefore)
                 .orElse(now);
         var pair = last.map(Stamp::pair).orElseGet(() -> UUID.randomUUID().toString());
-        var content = (time + "\n" + pair + "\n" + data.toRealPath() + "\n").getBytes(StandardCharsets.UTF_8);
+        var content = content(time, pair);
         // The volume's stamp is deleted first if this directory has none, so that a crash can't leave it ahead.
         if (last.isEmpty()) {
             DurableFiles.delete(volume);

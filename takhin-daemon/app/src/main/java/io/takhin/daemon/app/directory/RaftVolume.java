@@ -54,6 +54,7 @@ public final class RaftVolume {
                     directory + " has the Raft log of another node",
                     "set raft.dir to another directory, or delete that log");
         }
+        new LogsStamp(data).requireRaftOwner(directory);
         DurableFiles.createDirectories(directory);
         Files.deleteIfExists(link);
         Files.createSymbolicLink(link, directory);

@@ -1,5 +1,6 @@
 package io.takhin.daemon.app.directory;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -60,6 +61,37 @@ class LogsStampTest {
         assertTrue(
                 seeds.count() < 20 || outcomes.containsAll(List.of("starts", "foreign", "copy", "outdated")),
                 outcomes::toString);
+    }
+
+    @Test
+    void aCopyNeverGetsTheRaftLogOfItsOriginal() throws IOException {
+        // Given
+        var original = root.resolve("original");
+        var disk = root.resolve("disk").toString();
+        try (var directory = DataDirectory.take(original)) {
+            directory.linkRaftLog(disk);
+        }
+        var copy = Files.createDirectory(root.resolve("copy"));
+        DirectoryFormat.mark(copy);
+        NodeIdentity.onlyVoter(1, "c", 1, "127.0.0.1:7001").write(copy);
+        Executable start = () -> {
+            try (var directory = DataDirectory.take(copy)) {
+                directory.linkRaftLog(disk);
+            }
+        };
+
+        // When
+        var configured = assertThrows(TakhinException.class, start);
+        Files.createSymbolicLink(copy.resolve("raft"), original.resolve("raft").toRealPath());
+        var linked = assertThrows(TakhinException.class, () -> DataDirectory.take(copy));
+
+        // Then
+        for (var refusal : List.of(configured, linked)) {
+            assertTrue(refusal.getMessage().contains("belongs to the data directory"), refusal::toString);
+        }
+        Files.move(original, root.resolve("replaced"));
+        assertDoesNotThrow(start);
+        assertThrows(TakhinException.class, () -> DataDirectory.take(root.resolve("replaced")));
     }
 
     /** The node that a directory or a disk is from, and how often that node had started by then. */
