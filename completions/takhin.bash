@@ -37,7 +37,7 @@ _takhin_words() {
 # The options of a command.
 _takhin_options() {
   case $1 in
-    'produce') REPLY='--format --file --key --header --partition --keep-partition --compression --acks --on-error --timeout --encode --value-schema --key-schema --value-message --key-message --schema-registry --bootstrap --context --output --color --quiet --verbose --yes --confirm-context --help' ;;
+    'produce') REPLY='--format --file --key --header --partition --keep-partition --allow-expired --compression --acks --on-error --timeout --encode --value-schema --key-schema --value-message --key-message --schema-registry --bootstrap --context --output --color --quiet --verbose --yes --confirm-context --help' ;;
     'consume') REPLY='--from --to --tail --key --grep --regex --json-field --in --count --timeout --partition --format --isolation --wait-topic --group --share --idle --commit --prefetch --decode --schema-registry --bootstrap --context --output --color --quiet --verbose --yes --confirm-context --help' ;;
     'redrive') REPLY='--group --from --to --key --grep --regex --json-field --in --from-copies --dry-run --bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;
     'format check') REPLY='--bootstrap --context --output --timeout --color --quiet --verbose --yes --confirm-context --help' ;;

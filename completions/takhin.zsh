@@ -242,6 +242,7 @@ _takhin_options() {
         '--header:add a header to each record; repeatable'
         '--partition:the partition of all records (default: by key, as in Kafka'\''s clients)'
         '--keep-partition:use the partition in each record (jsonl; implied by a format with %p)'
+        '--allow-expired:also write records whose timestamps are older than the retention of their topic'
         '--compression:none, gzip, snappy, lz4 or zstd (default: none)'
         '--acks:all or leader (default: all). A cluster waits in both cases until a majority has synced the record; with leader, a standalone node with storage.flush: always does not wait for its disk'
         '--on-error:at malformed input stop, or skip the record (default: stop)'
@@ -472,7 +473,7 @@ _takhin_options() {
     ('apply')
       reply=(
         '--file:the desired state, in YAML or JSON; - for standard input'
-        '--prune:delete topics, subjects, users, ACLs and quotas and reset configs that are not in the file'
+        '--prune:delete topics, subjects, users, ACLs and quotas and reset configs and superusers that are not in the file'
         '--dry-run:print the plan and let the cluster check it without changing anything'
         '--bootstrap:admin addresses, tried in order (default: the context'\''s, else 127.0.0.1:7070)'
         '--context:use the cluster of this context (default: the current context)'

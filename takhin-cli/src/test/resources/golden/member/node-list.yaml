@@ -20,6 +20,7 @@ nodes:
     tls: db1:9093
   replicas: 3
   storedBytes: 1500000000
+  freeBytes: 80000000000
 - id: "2"
   role: voter
   alive: true
@@ -35,6 +36,7 @@ nodes:
   listeners: {}
   replicas: 3
   storedBytes: 1500000000
+  freeBytes: 80000000000
 - id: "3"
   role: voter
   alive: false
@@ -81,6 +83,7 @@ nodes:
   listeners: {}
   replicas: 3
   storedBytes: 1500000000
+  freeBytes: 80000000000
 change:
   id: id
   what: add-voter 5

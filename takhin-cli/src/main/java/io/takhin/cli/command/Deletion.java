@@ -83,7 +83,8 @@ public record Deletion<R extends Record>(
         if (text.isPresent()) {
             var asked = text.get() + "? This can't be undone.";
             if (plan instanceof ChangeReport report && grows) {
-                invocation.confirmLoss(asked, report.consequences(), () -> ((ChangeReport) request.apply(true)).consequences());
+                invocation.confirmLoss(
+                        asked, report.consequences(), () -> ((ChangeReport) request.apply(true)).consequences());
             } else {
                 invocation.warnOf(plan instanceof ChangeReport report ? report.consequences() : null);
                 invocation.confirm(asked);

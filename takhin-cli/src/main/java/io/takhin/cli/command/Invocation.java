@@ -1,6 +1,5 @@
 package io.takhin.cli.command;
 
-import java.util.function.Supplier;
 import io.takhin.cli.console.Console;
 import io.takhin.cli.console.Prompt;
 import io.takhin.cli.console.Style;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a command: its options and arguments, and its output. Used only by the command's thread. */

@@ -27,6 +27,7 @@ public record NodeListCommand(Clients clients) implements Command {
             .right("LEADS", Node::leads)
             .right("LAG", member -> member.lag() < 0 ? "?" : String.valueOf(member.lag()))
             .right("STORED", member -> size(member.storedBytes()))
+            .right("FREE", member -> size(Objects.requireNonNullElse(member.freeBytes(), -1L)))
             .right("COPYING", member -> member.copyingBytes() == null ? "-" : size(member.copyingBytes()))
             .left("DRAINED", member -> member.drained() ? "yes" : "no")
             .left("RAFT", Node::raft)

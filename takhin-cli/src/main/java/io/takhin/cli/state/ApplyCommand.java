@@ -26,7 +26,9 @@ public record ApplyCommand(Clients clients) implements Command {
     private static final Option<String> FILE = Option.required(
             "-f, --file", "FILE", "the desired state, in YAML or JSON; - for standard input", Values::text);
     private static final Option<Boolean> PRUNE = Option.flag(
-            "--prune", "delete topics, subjects, users, ACLs and quotas and reset configs and superusers that are not in the file");
+            "--prune",
+            "delete topics, subjects, users, ACLs and quotas and reset configs and superusers that are not in the"
+                    + " file");
     private static final Option<Boolean> DRY_RUN =
             Option.flag("--dry-run", "print the plan and let the cluster check it without changing anything");
 

@@ -101,7 +101,9 @@ public record ClusterState(
     public record User(
             @Doc("The name.") String name,
 
-            @Doc("Whether the user has all permissions; if omitted: no for a new user and with --prune, else unchanged.") @Nullable
+            @Doc("Whether the user has all permissions; if omitted: no for a new user and with --prune, else"
+                    + " unchanged.")
+            @Nullable
             Boolean superuser,
 
             @Doc("A file with the password in its first line, relative to this file. Never exported.") @Nullable

@@ -13,7 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps from the cluster's state to the desired one. Deletions come after the other steps. Then follow the access control list and the changes of superusers, because they may revoke permissions that all others need. Used once, by one thread.
+ * The steps from the cluster's state to the desired one. Deletions come after the other steps. Then follow the access
+ * control list and the changes of superusers, because they may revoke permissions that all others need. Used once, by
+ * one thread.
  */
 final class Plan {
 
@@ -51,9 +53,7 @@ final class Plan {
         }
     }
 
-    /**
-     * Adds a change that runs with the deletions, after the other steps.
-     */
+    /** Adds a change that runs with the deletions, after the other steps. */
     void addLate(Change change, Consumer<Boolean> run) {
         deletions.add(new Step(List.of(change), run));
     }

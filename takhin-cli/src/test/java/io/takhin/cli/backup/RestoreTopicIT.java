@@ -70,8 +70,8 @@ class RestoreTopicIT {
 
         // Then
         assertWarns("trim of topic orders", "topic trim orders --to end --yes");
-        assertWarns("change of the retention of topic orders", "topic alter orders -c retention.ms=1000");
-        assertWarns("change of the default retention", "topic set-defaults -c retention.ms=86400000");
+        assertWarns("change of the retention of topic orders", "topic alter orders -c retention.ms=1000 --yes");
+        assertWarns("change of the default retention", "topic set-defaults -c retention.ms=86400000 --yes");
         assertWarns("deletion of topic orders", "topic delete orders --yes");
         assertWarns("deletion of topic refunds", "apply -f - --prune --yes");
     }

@@ -81,7 +81,7 @@ class ConsequencesIT {
             outputs.forEach(err -> assertHas(
                     err,
                     "retention.ms goes from 7d to 1d, so up to 70 records of topic orders can be deleted at once",
-"up to 30 records of topic orders can be deleted earlier than before, when they are 1d old",
+                    "up to 30 records of topic orders can be deleted earlier than before, when they are 1d old",
                     "group billing has not read 50 of these"));
         }
         assertHas(
@@ -90,8 +90,12 @@ class ConsequencesIT {
                 "from 7d to 1d,",
                 "orders");
         assertFalse(operator.run("export").out().contains("86400000"));
-        assertHas(operator.run(ExitCode.REFUSED, "topic alter orders -c retention.ms=4d").err(), "up to 100 records of topic orders can be deleted earlier", "group billing has not read 80 of these");
- assertEquals("", operator.run("topic alter orders -c retention.ms=8d").err());
+        assertHas(
+                operator.run(ExitCode.REFUSED, "topic alter orders -c retention.ms=4d")
+                        .err(),
+                "up to 100 records of topic orders can be deleted earlier",
+                "group billing has not read 80 of these");
+        assertEquals("", operator.run("topic alter orders -c retention.ms=8d").err());
         assertHas(operator.run("topic alter orders -c retention.ms=1d --yes").err(), "70 records");
         assertHas(operator.run("export").out(), "86400000");
         assertHas(operator.run(ways.getLast()).out(), "unchanged");
@@ -151,20 +155,26 @@ class ConsequencesIT {
         assertHas(
                 operator.run(ExitCode.REFUSED, "topic alter archive -c retention.bytes=1KiB")
                         .err(),
-                "to 1.0 KiB, so up to", "at once");
+                "to 1.0 KiB, so up to",
+                "at once");
         assertHas(
                 operator.run(ExitCode.REFUSED, "topic alter archive -c cleanup.policy=compact")
                         .err(),
                 "newest record of each key");
         assertHas(operator.run("topic delete archive --dry-run").err(), "deletes up to 500 records of topic archive");
-        assertHas(operator.run("topic trim archive --to 10 --dry-run").err(), "deletes up to 10 records of topic archive");
+        assertHas(
+                operator.run("topic trim archive --to 10 --dry-run").err(),
+                "deletes up to 10 records of topic archive");
         assertHas(
                 operator.run("topic add-partitions archive --total 2 --dry-run").err(), "get another partition");
         assertHas(
                 operator.run(ExitCode.REFUSED, "topic alter archive -c retention.ms=90d")
                         .err(),
                 "from unlimited to 90d");
-        assertHas(operator.run(ExitCode.REFUSED, "topic alter archive -c retention.bytes=1GiB").err(), "earlier than before");
+        assertHas(
+                operator.run(ExitCode.REFUSED, "topic alter archive -c retention.bytes=1GiB")
+                        .err(),
+                "earlier than before");
     }
 
     @Test

@@ -116,7 +116,8 @@ class MemberCommandsTest {
                 3,
                 id.equals("4") ? -1 : 1_500_000_000,
                 id.equals("3") ? Long.valueOf(500_000_000) : null,
-                null);
+                null,
+                alive ? Long.valueOf(80_000_000_000L) : null);
     }
 
     private static ClusterVerify.Reply verified(boolean same) {

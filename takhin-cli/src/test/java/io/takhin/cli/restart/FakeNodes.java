@@ -175,6 +175,7 @@ final class FakeNodes {
                 1,
                 0,
                 null,
+                null,
                 null);
     }
 }

@@ -63,7 +63,7 @@ class ApplyTest {
                 "topics: [{name: a, partitions: many}]|2|$.topics[0].partitions: expected a whole number",
                 "topics: [{name: a}, {name: a}]|2|topic a is in the file twice",
                 "topics: [{name: a, partitions: 010}]|2|write 010 without leading zeros",
-                "topics: [{name: a, name: b}]|2|:1: invalid YAML: Duplicate field 'name'",
+                "topics: [{name: a, name: b}]|2|:1: invalid YAML: Duplicate Object property \"name\"",
                 "topics: [{name: a|2|invalid YAML",
                 "topics: [{name: orders, partitions: 1}]|4|partitions can't be removed",
                 "users: [{name: shop}]|4|user shop does not exist, and the file has no password for it",
@@ -428,7 +428,7 @@ class ApplyTest {
     }
 
     @Test
-    void prunesUsersFirstAndAllAclsAtOnceLast() {
+    void prunesAllAclsAtOnceAndSuperusersLast() {
         // Given
         var client = cluster();
         var cli = new CliRun(client).in("""
@@ -442,9 +442,9 @@ class ApplyTest {
         // Then
         assertEquals(ExitCode.OK, code, cli.err());
         assertEquals("""
-            deleted user ops
             created ACL allow User:shop write on topic orders
             deleted ACL allow User:shop read on topic orders
+            deleted user ops
             """, cli.out());
         var write = new Acl(
                 "User:shop",
@@ -456,7 +456,7 @@ class ApplyTest {
                 "*");
         assertEquals(
                 new AclAlter.Request(List.of(write), List.of(READ), false),
-                client.requests().getLast());
+                client.requests().reversed().get(1));
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.takhin.cli.command.ExitCode;
 import io.takhin.cli.fake.CliRun;
 import io.takhin.cli.fake.FakeAdminClient;
 import io.takhin.common.admin.AdminMethods;
+import io.takhin.common.admin.Consequence;
 import io.takhin.common.admin.topic.Change;
 import io.takhin.common.admin.topic.TopicDelete;
 import io.takhin.common.admin.topic.TopicDelete.Deleted;
@@ -15,6 +16,8 @@ import io.takhin.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TopicDeleteTest {
 
@@ -24,6 +27,28 @@ class TopicDeleteTest {
 
     private static FakeAdminClient answering(Deleted topic) {
         return new FakeAdminClient().answer(AdminMethods.TOPIC_DELETE, new TopicDelete.Reply(false, List.of(topic)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 5000, REFUSED", "5000, 6000, REFUSED", "5000, 5100, OK"})
+    void asksAgainIfManyRecordsHaveArrived(long shown, long arrived, ExitCode expected) {
+        // Given
+        var client = new FakeAdminClient();
+        for (long records : List.of(shown, arrived)) {
+            var loss = new Consequence(Consequence.Kind.DELETES_RECORDS, "this deletes " + records, records);
+            var topic = new Deleted("orders", Change.DELETED, 1, 0, null, null, ID);
+            client.answer(AdminMethods.TOPIC_DELETE, new TopicDelete.Reply(true, List.of(topic), List.of(loss)));
+        }
+        var cli = new CliRun(client).onTerminal().in("y\nn\n");
+
+        // When
+        var code = cli.run("topic", "delete", "orders");
+
+        // Then
+        assertEquals(expected, code, cli.err());
+        assertEquals(
+                expected == ExitCode.OK,
+                !((TopicDelete.Request) client.requests().getLast()).dryRun());
     }
 
     @Test

@@ -153,11 +153,11 @@ class ContextFileTest {
                 "current|1: expected a mapping of keys to values",
                 "contexts:\\n  a:\\n    bootstrap: x:1\\n    protected: yes|4: \"yes\": expected true or false",
                 "contexts:\\n  a:\\n    protected: true|3: context \"a\" has no bootstrap",
-                "contexts:\\n  a:\\n    bootstrap: x:1\\n  a:|4: invalid YAML: Duplicate field 'a'",
+                "contexts:\\n  a:\\n    bootstrap: x:1\\n  a:|4: invalid YAML: Duplicate Object property \"a\"",
                 "contexts:\\n"
                         + "  a:\\n"
                         + "    bootstrap: x:1\\n"
-                        + "    bootstrap: y:1|4: invalid YAML: Duplicate field 'bootstrap'",
+                        + "    bootstrap: y:1|4: invalid YAML: Duplicate Object property \"bootstrap\"",
                 "contexts:\\n   a:|2: context \"a\" has no bootstrap",
                 "'  a:'|1: unknown key \"a\": expected current or contexts",
                 "contexts:\\n    bootstrap: x:1|2: expected a mapping of keys to values",

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 public record Consequence(
         @Doc("Its kind.") Kind kind,
         @Doc("One sentence for the user.") String message,
-        @Doc("The most records that it deletes; absent if they are not counted.") @Nullable Long records) {
+
+        @Doc("The most records that it deletes; absent if they are not counted.") @Nullable
+        Long records) {
 
     /** A loss has grown substantially if it is larger by this share. */
     private static final double GROWTH = 0.1;
@@ -24,7 +26,11 @@ public record Consequence(
     }
 
     private static long records(@Nullable List<Consequence> all) {
-        return all == null ? 0 : all.stream().mapToLong(each -> each.records == null ? 0 : each.records).sum();
+        return all == null
+                ? 0
+                : all.stream()
+                        .mapToLong(each -> each.records == null ? 0 : each.records)
+                        .sum();
     }
 
     /** Kinds of consequences. */

@@ -33,6 +33,6 @@ public record BackupConfig(
         DataSize bytesPerSecond,
 
         @Setting("false")
-        @Doc("Whether a cluster keeps records longer than their topic's retention until they are stored. While the"
-                + " store is unreachable, the disks can become full.")
+        @Doc("Whether retention waits for the backup even while a disk is short of space, so that it can become full."
+                + " Otherwise it waits only until health reports storage-low.")
         boolean keepUntilStored) {}

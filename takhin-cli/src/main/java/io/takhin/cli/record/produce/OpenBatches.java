@@ -1,11 +1,11 @@
 package io.takhin.cli.record.produce;
 
-import io.takhin.common.config.Amounts;
 import io.takhin.cli.output.Text;
 import io.takhin.cli.record.batch.BatchBuilder;
 import io.takhin.cli.record.batch.Codec;
 import io.takhin.cli.record.batch.Murmur2;
 import io.takhin.cli.record.data.MutableRecord;
+import io.takhin.common.config.Amounts;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.record.BatchFormat;

@@ -70,7 +70,7 @@ class JsonlReaderTest {
                 "[]|0|expected '{'",
                 "{\"value\":\"x\"}|9|expected {\"utf8\":...}, {\"b64\":...} or null",
                 "{\"vlaue\":null}|1|unknown member \"vlaue\"",
-                "{\"value\":null,\"value\":null}|21|Duplicate field 'value'",
+                "{\"value\":null,\"value\":null}|21|Duplicate Object property \"value\"",
                 "{\"value\":null|13|the line ends within the record",
                 "{\"value\":null} x|15|expected the end of the line",
                 "{\"value\":{\"b64\":\"????\"}}|16|invalid base64: Illegal base64 character 3f",

@@ -13,7 +13,8 @@ import tools.jackson.core.JacksonException;
 
 /**
  * Reads and writes the payloads of one schema: the bytes after its id. No size in a payload is trusted. Methods throw
- * an {@link IllegalArgumentException} that says where the input does not match the schema, and report to the {@link Allowance}. Thread-safe.
+ * an {@link IllegalArgumentException} that says where the input does not match the schema, and report to the
+ * {@link Allowance}. Thread-safe.
  */
 public abstract sealed class PayloadFormat permits AvroPayloads, ProtobufPayloads, JsonPayloads {
 

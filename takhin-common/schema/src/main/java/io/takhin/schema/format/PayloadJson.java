@@ -1,12 +1,12 @@
 package io.takhin.schema.format;
 
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonToken;
 import io.takhin.common.config.Limit;
 import io.takhin.common.json.Json;
 import java.io.Writer;
 import java.math.BigDecimal;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamReadFeature;

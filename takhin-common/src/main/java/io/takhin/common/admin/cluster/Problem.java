@@ -196,6 +196,12 @@ public enum Problem {
             Effect.REFUSES_LEADERSHIP,
             "A disk has less free space than its reserve, so the node refuses records.",
             "Enlarge the disk, delete topics, or shorten their retention."),
+    STORAGE_LOW(
+            Subject.DISK,
+            Effect.WARNING,
+            "A disk is more than 90 % full, has less than twice its reserve, or reaches the reserve within six hours.",
+            "Enlarge the disk, or shorten the retention of large topics. takhin topic list shows their sizes, and"
+                    + " takhin top their growth."),
     STORAGE_STALLED(
             Subject.DISK,
             Effect.REFUSES_LEADERSHIP,

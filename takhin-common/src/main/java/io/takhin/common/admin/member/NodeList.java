@@ -96,7 +96,10 @@ public final class NodeList {
             @Doc("True for a voter that has no vote in the metadata group, because its rack has enough; otherwise"
                     + " absent.")
             @Nullable
-            Boolean standby) {
+            Boolean standby,
+
+            @Doc("The free space on its disk beyond the reserve, in bytes; absent if unknown.") @Nullable
+            Long freeBytes) {
 
         /** Sorts the listeners. */
         public Node {

@@ -1,8 +1,8 @@
 package io.takhin.common.admin.stream;
 
-import org.jspecify.annotations.Nullable;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.json.Doc;
+import org.jspecify.annotations.Nullable;
 
 /** Messages of the server on a produce stream. */
 public sealed interface ProduceMessage {
@@ -19,7 +19,8 @@ public sealed interface ProduceMessage {
             @Doc("Maximum size of a batch, in bytes.") int batchBytesMax,
 
             @Doc("The age, by a record's own timestamp, at which retention deletes it, in ms; absent if there is none.")
-            @Nullable Long retentionMs)
+            @Nullable
+            Long retentionMs)
             implements ProduceMessage {}
 
     /** A frame of batches was written with the requested durability. */

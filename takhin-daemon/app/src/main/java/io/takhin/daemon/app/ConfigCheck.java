@@ -54,7 +54,7 @@ public final class ConfigCheck {
         collect(problems, () -> OidcSettings.of(configuration.oidc()));
         collect(problems, () -> SchemaRegistry.of(configuration.ui()));
         collect(problems, () -> OwnCertificate.of(configuration));
-        collect(problems, () -> new NodeBackup(configuration).close());
+        collect(problems, () -> new NodeBackup(configuration, () -> false).close());
         collect(problems, () -> CoordinatorOptions.check(configuration.groups()));
         collect(problems, () -> LogOptions.rules(configuration));
         collect(problems, () -> RaftNodeConfig.check(configuration));

@@ -20,6 +20,7 @@ import io.takhin.daemon.app.directory.DataDirectory;
 import io.takhin.daemon.app.directory.LogsStamp;
 import io.takhin.daemon.app.directory.StateFiles;
 import io.takhin.daemon.app.health.DefaultsMismatch;
+import io.takhin.daemon.app.health.DiskWatch;
 import io.takhin.daemon.app.health.NodeFaults;
 import io.takhin.daemon.app.health.ProbeRunner;
 import io.takhin.daemon.app.health.StorageChecks;
@@ -122,7 +123,10 @@ final class Daemon implements AutoCloseable {
         var mismatch =
                 new DefaultsMismatch(ConfigUnits.plain(configuration.topics().configs()), rules);
         faults.watch(Problem.DEFAULTS_MISMATCH, () -> backend.isServing() ? mismatch.warning() : Optional.empty());
-        this.backup = new NodeBackup(configuration);
+        var disks = new DiskWatch(
+                directory.path(), configuration.storage().freeSpaceReserve().bytes());
+        faults.watchEach(Problem.STORAGE_LOW, disks::warnings);
+        this.backup = new NodeBackup(configuration, () -> !disks.warnings().isEmpty());
         faults.watch(Problem.BACKUP_FAILING, backup::problem);
         this.security = NodeSecurity.open(configuration, directory.path());
         faults.watch(Problem.OIDC_FAILING, security::providerProblem);

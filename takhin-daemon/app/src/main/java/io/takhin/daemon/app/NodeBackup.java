@@ -21,6 +21,7 @@ import io.takhin.daemon.port.log.TopicConfigRules;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class NodeBackup implements AutoCloseable {
 
     private final Optional<BackupOptions> options;
-    private final boolean keepsRecords;
+    private final boolean alwaysWaits;
+    private final BooleanSupplier isShortOfSpace;
     private volatile @Nullable Backup opened;
     private volatile boolean started;
 
@@ -39,9 +41,10 @@ final class NodeBackup implements AutoCloseable {
      *
      * @throws TakhinException with USAGE if the URL or the file with the key is invalid
      */
-    NodeBackup(Configuration configuration) {
+    NodeBackup(Configuration configuration, BooleanSupplier isShortOfSpace) {
         var config = configuration.backup();
-        this.keepsRecords = !config.url().isEmpty() && config.keepUntilStored();
+        this.alwaysWaits = config.keepUntilStored();
+        this.isShortOfSpace = isShortOfSpace;
         if (config.url().isEmpty()) {
             this.options = Optional.empty();
             return;
@@ -54,7 +57,6 @@ final class NodeBackup implements AutoCloseable {
                 config.interval(),
                 config.retention(),
                 config.bytesPerSecond().bytes(),
-                keepsRecords,
                 "node " + configuration.node().id() + " on "
                         + OperatingSystem.current().hostName().orElse("an unknown host") + ", "
                         + configuration.node().dataDir()));
@@ -112,17 +114,21 @@ final class NodeBackup implements AutoCloseable {
     Optional<String> problem() {
         return Optional.ofNullable(opened)
                 .flatMap(Backup::problem)
-                .map(text -> text + (keepsRecords ? "; retention deletes no records that are not stored" : "")
+                .map(text -> text + (retentionWaits() ? "; retention deletes no records that are not stored" : "")
                         + "; see takhin backup status");
     }
 
     /** The offset before which retention may delete records, see {@link io.takhin.daemon.port.log.RetentionLimit}. */
     long deletable(PartitionId partition) {
         var backup = opened;
-        if (!keepsRecords) {
+        if (!retentionWaits()) {
             return Long.MAX_VALUE;
         }
         return backup == null ? 0 : backup.storedEnd(partition);
+    }
+
+    private boolean retentionWaits() {
+        return options.isPresent() && (alwaysWaits || !isShortOfSpace.getAsBoolean());
     }
 
     /** Stores what is pending, and stops. Takes at most about 15 s. */

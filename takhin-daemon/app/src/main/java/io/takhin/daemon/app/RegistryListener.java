@@ -1,6 +1,5 @@
 package io.takhin.daemon.app;
 
-import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.common.config.HostPort;
 import io.takhin.common.config.SchemaRegistryConfig;
 import io.takhin.common.error.Causes;
@@ -10,6 +9,7 @@ import io.takhin.daemon.admin.AdminOptions;
 import io.takhin.daemon.admin.RegistryServer;
 import io.takhin.daemon.admin.access.AdminSecurity;
 import io.takhin.daemon.app.settings.ConfiguredAddress;
+import io.takhin.daemon.memory.MemoryBudget;
 import io.takhin.daemon.metrics.MeteredRecords;
 import io.takhin.daemon.registry.NodeRegistry;
 import io.takhin.daemon.storage.validate.DecompressedSize;
@@ -67,15 +67,19 @@ final class RegistryListener implements AutoCloseable {
      * @throws TakhinException with USAGE if the address is invalid, CONFLICT if it can't be listened on
      */
     static @Nullable RegistryListener bind(
-            SchemaRegistryConfig config, AdminOptions admin, AdminSecurity security, MeteredRecords records, MemoryBudget memory) {
+            SchemaRegistryConfig config,
+            AdminOptions admin,
+            AdminSecurity security,
+            MeteredRecords records,
+            MemoryBudget memory) {
         boolean auto = config.listen().equals(SchemaRegistryConfig.AUTO);
         var wanted =
                 auto ? new HostPort(LOOPBACK, DEFAULT_PORT) : address(config).orElse(null);
         if (wanted == null) {
             return null;
         }
-        var registry =
-                new NodeRegistry(security.access(), security.audit(), DecompressedSize::exceeds, memory, records::violated);
+        var registry = new NodeRegistry(
+                security.access(), security.audit(), DecompressedSize::exceeds, memory, records::violated);
         try {
             try {
                 return new RegistryListener(wanted, admin, security, registry);

@@ -159,13 +159,40 @@ class BackupIT {
     }
 
     @Test
+    void letsRecordsExpireUnstoredOnceTheDiskIsLow() throws Exception {
+        try (var cluster = new ProcessCluster(directory.resolve("nodes"), 1)) {
+            // Given: less than twice the reserve is free
+            cluster.set("TAKHIN_STORAGE_FREE_SPACE_RESERVE", directory.toFile().getUsableSpace() * 3 / 4 + "B");
+            cluster.set(
+                    "TAKHIN_BACKUP_URL", directory.resolve("missing").toUri().toString());
+            cluster.set("TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL", "1s");
+            cluster.startVoters(1);
+            cluster.call(
+                    1,
+                    AdminMethods.TOPIC_CREATE,
+                    new TopicCreate.Request("orders", 1, 1, Map.of("retention.ms", "1"), false, false));
+
+            // When
+            try (var producer = new KafkaProducer<>(
+                    Map.of("bootstrap.servers", cluster.kafka(1)), new StringSerializer(), new StringSerializer())) {
+                var _ = producer.send(new ProducerRecord<>("orders", "x")).get();
+            }
+
+            // Then
+            cluster.await("the deletion", () -> startOffset(cluster) > 0);
+            var health = cluster.health(1);
+            assertTrue(
+                    health.warnings().stream().anyMatch(each -> each.code().equals("storage-low")), health::toString);
+        }
+    }
+
+    @Test
     void keepsRecordsUntilTheyAreStoredAndSaysWhyTheyAreNot() throws Exception {
         var store = directory.resolve("backup");
         try (var cluster = new ProcessCluster(directory.resolve("nodes"), 1)) {
             // Given: a disk that is not mounted
             cluster.set("TAKHIN_BACKUP_URL", store.toUri().toString());
             cluster.set("TAKHIN_BACKUP_INTERVAL", "1s");
-            cluster.set("TAKHIN_BACKUP_KEEP_UNTIL_STORED", "true");
             cluster.set("TAKHIN_STORAGE_RETENTION_CHECK_INTERVAL", "1s");
             cluster.startVoters(1);
             var configs = Map.of("retention.ms", "1", "segment.bytes", "1048576");

@@ -1,24 +1,23 @@
 package io.takhin.daemon.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.record.RecordRead;
 import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.json.RecordJson;
 import io.takhin.daemon.JavaCommand;
-import io.takhin.daemon.app.ServeMain;
 import io.takhin.daemon.core.metadata.SchemaValidation;
 import io.takhin.daemon.harness.ProcessCluster;
 import io.takhin.daemon.harness.RegistryHttp;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -71,11 +70,16 @@ class ExpensiveRecordsIT {
 
     private static KafkaProducer<byte[], byte[]> producer() {
         Map<String, Object> config = Map.of(
-                "bootstrap.servers", node.kafka(1),
-                "compression.type", "zstd",
-                "max.request.size", 20 << 20,
-                "enable.idempotence", false,
-                "retries", 0);
+                "bootstrap.servers",
+                node.kafka(1),
+                "compression.type",
+                "zstd",
+                "max.request.size",
+                20 << 20,
+                "enable.idempotence",
+                false,
+                "retries",
+                0);
         return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
@@ -88,8 +92,13 @@ class ExpensiveRecordsIT {
         var topic = "checked-" + ++topics;
         create(topic, Map.of(SchemaValidation.VALUE, "decode", SchemaValidation.ACTION, action));
         var body = "{\"schemaType\":\"" + type + "\",\"schema\":\"" + schema.replace("'", "\\\"") + "\"}";
-        int id = http.send(node.ready().schemaRegistry(), "POST /subjects/" + topic + "-value/versions", body).id();
-        var value = ByteBuffer.allocate(5 + payload.length).put((byte) 0).putInt(id).put(payload).array();
+        int id = http.send(node.ready().schemaRegistry(), "POST /subjects/" + topic + "-value/versions", body)
+                .id();
+        var value = ByteBuffer.allocate(5 + payload.length)
+                .put((byte) 0)
+                .putInt(id)
+                .put(payload)
+                .array();
 
         var checked = producer.send(new ProducerRecord<>(topic, value));
         do {
@@ -152,7 +161,8 @@ class ExpensiveRecordsIT {
             assertEquals("", counted);
             var search = "{\"topic\":\"checked-" + topics + "\",\"filter\":{\"regex\":\"^absent\",\"parts\":[]}}";
             var request = RecordJson.read(search.getBytes(UTF_8), RecordRead.Request.class, RecordJson.Unknown.REFUSE);
-            assertEquals(List.of(), node.call(1, AdminMethods.RECORD_READ, request).records());
+            assertEquals(
+                    List.of(), node.call(1, AdminMethods.RECORD_READ, request).records());
         }
     }
 
@@ -175,15 +185,21 @@ class ExpensiveRecordsIT {
 
             var error = sendJson(schema, "[" + String.join(",", Collections.nCopies(count, item)) + "]");
 
-            assertTrue(error.matches("(?s)|.*(InvalidRecord|RecordTooLarge)Exception.*"), "seed " + seed + ": " + error);
+            assertTrue(
+                    error.matches("(?s)|.*(InvalidRecord|RecordTooLarge)Exception.*"), "seed " + seed + ": " + error);
         }
     }
 
     private static String schema(Random random, int depth) {
         var keywords = new ArrayList<>(List.of(
-                "'required':['a','missing']", "'type':'string'", "'pattern':'^(x+)+y'", "'uniqueItems':true",
-                "'enum':[" + list(200, String::valueOf) + "]", "'items':{'$ref':'#/$defs/d'}",
-                "'additionalProperties':{'$ref':'#/$defs/d'}", "'unevaluatedProperties':true"));
+                "'required':['a','missing']",
+                "'type':'string'",
+                "'pattern':'^(x+)+y'",
+                "'uniqueItems':true",
+                "'enum':[" + list(200, String::valueOf) + "]",
+                "'items':{'$ref':'#/$defs/d'}",
+                "'additionalProperties':{'$ref':'#/$defs/d'}",
+                "'unevaluatedProperties':true"));
         if (depth > 0) {
             var union = List.of("anyOf", "oneOf", "allOf").get(random.nextInt(3));
             var branches = "'" + union + "':[" + list(2 + random.nextInt(8), _ -> schema(random, depth - 1)) + "]";
@@ -197,7 +213,8 @@ class ExpensiveRecordsIT {
             case 0 -> "1.5";
             case 1 -> "'" + "x".repeat(1 << random.nextInt(12)) + "'";
             case 2 -> "[" + list(random.nextInt(5), _ -> value(random, depth - 1)) + "]";
-            default -> "{" + list(random.nextInt(5), i -> "'" + (char) ('a' + i) + "':" + value(random, depth - 1)) + "}";
+            default ->
+                "{" + list(random.nextInt(5), i -> "'" + (char) ('a' + i) + "':" + value(random, depth - 1)) + "}";
         };
     }
 }

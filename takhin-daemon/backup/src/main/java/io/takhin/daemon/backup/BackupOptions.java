@@ -15,7 +15,6 @@ import java.util.function.Supplier;
  * @param interval the time between restore points
  * @param retention the age of the oldest restore point that is kept
  * @param bytesPerSecond maximum bandwidth of the uploads of each node, 0 for no limit
- * @param keepsRecords whether retention waits until a restore point has the records
  * @param origin describes this node to people who have to tell timelines apart
  */
 public record BackupOptions(
@@ -25,5 +24,4 @@ public record BackupOptions(
         Duration interval,
         Duration retention,
         long bytesPerSecond,
-        boolean keepsRecords,
         String origin) {}

@@ -275,8 +275,8 @@ final class ContinuousBackup implements AutoCloseable {
             int leader = peers.metadataLeader();
             BackupRequest.Progress reply;
             try {
-                var request = new BackupRequest.ReadProgress(
-                        options.keepsRecords(), options.retention().toMillis());
+                var request =
+                        new BackupRequest.ReadProgress(true, options.retention().toMillis());
                 reply = BackupPeers.await(
                         peers.call(leader, request, BackupRequest.Progress.class),
                         System.nanoTime() + PROBE_INTERVAL.toNanos());

@@ -225,8 +225,7 @@ class ContinuousBackupTest {
                 backend,
                 request -> BlockingCall.async(Runnable::run, () -> logs.offsets((BackupRequest.ReadOffsets) request)));
         backup = new ContinuousBackup(
-                new BackupOptions(
-                        "memory", store, Optional::empty, Duration.ofMinutes(1), retention, 0, false, "a test"),
+                new BackupOptions("memory", store, Optional::empty, Duration.ofMinutes(1), retention, 0, "a test"),
                 new ClusterOffsets(backend, peers),
                 logs,
                 () -> Instant.ofEpochMilli(1_800_000_000_000L + elapsedMs.get()),

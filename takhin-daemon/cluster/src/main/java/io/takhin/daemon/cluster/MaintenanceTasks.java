@@ -38,6 +38,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration RELEASE_INTERVAL = Duration.ofSeconds(10);
 
     private final RaftOptions options;
     private final RaftGroups groups;
@@ -86,6 +87,7 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         groups.replicas().store().compactOnlyIf(this::mayCompact);
 
         every(Duration.ofMillis(500), Duration.ofSeconds(1), "check free space", this::checkSpace);
+        everyFixed(RELEASE_INTERVAL, "free the space of Raft logs", this::releaseLogsIfFull);
         every(Duration.ofMillis(500), "write votes", () -> each(groups.all(), ReplicaMaintenance::writeVoteAgain));
         every(Duration.ofSeconds(1), Duration.ofSeconds(3), "maintain Raft groups", groups::maintain);
         every(Duration.ofSeconds(1), Duration.ofSeconds(2), "renew the metadata lease", groups.lease()::renew);
@@ -175,6 +177,19 @@ final class MaintenanceTasks implements MemberTasks.Schedule {
         ports.space().check();
         if (ports.space().refusal().isPresent()) {
             groups.signals().unsettled();
+        }
+    }
+
+    /** Gives up the Raft logs before the newest snapshots, and takes the snapshots for the next time. */
+    private void releaseLogsIfFull() {
+        if (ports.space().refusal().isPresent()) {
+            groups.all().forEach(group -> {
+                // A failure is one of the log's writes, and is reported as such.
+                var _ = group.maintenance().releaseLog();
+                if (group.snapshotter().isDue() && isWorthASnapshot(group)) {
+                    group.states().snapshot();
+                }
+            });
         }
     }
 

@@ -12,7 +12,9 @@ import java.util.Locale;
 public enum MemoryShare {
     /** Requests of Kafka clients, from their first byte until they are answered. Mirrors take their shares from it. */
     KAFKA_REQUESTS(13, 11),
-    /** Records that are validated or decoded with a schema. One at a time may exceed this, up to a quarter of the heap. */
+    /**
+     * Records that are validated or decoded with a schema. One at a time may exceed this, up to a quarter of the heap.
+     */
     DECODING(2),
     /** The buffers of the TLS connections of Kafka clients. */
     TLS_CONNECTIONS(0, 20),

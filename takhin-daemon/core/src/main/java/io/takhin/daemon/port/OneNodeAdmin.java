@@ -76,6 +76,7 @@ public record OneNodeAdmin(
                         0,
                         -1,
                         null,
+                        null,
                         null))
                 .toList();
         return new NodeList.Reply(leaders().leader(), 1, 0, members, null);

@@ -1,11 +1,10 @@
 package io.takhin.daemon.registry;
 
-import io.takhin.daemon.memory.MemoryShare;
-import io.takhin.daemon.registry.validation.Decodings;
 import io.takhin.common.model.TopicId;
 import io.takhin.common.model.TopicNames;
 import io.takhin.daemon.core.metadata.MetadataImage;
 import io.takhin.daemon.memory.MemoryBudget;
+import io.takhin.daemon.memory.MemoryShare;
 import io.takhin.daemon.port.Backend;
 import io.takhin.daemon.port.SchemaAdmin;
 import io.takhin.daemon.port.SchemaApi;
@@ -17,6 +16,7 @@ import io.takhin.daemon.registry.admin.RegistryAdmin;
 import io.takhin.daemon.registry.core.RegistryException;
 import io.takhin.daemon.registry.rest.RestApi;
 import io.takhin.daemon.registry.validation.BatchFields;
+import io.takhin.daemon.registry.validation.Decodings;
 import io.takhin.daemon.registry.validation.SchemaChecks;
 import java.security.SecureRandom;
 import java.util.concurrent.CountDownLatch;

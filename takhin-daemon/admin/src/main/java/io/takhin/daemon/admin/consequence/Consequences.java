@@ -1,6 +1,5 @@
 package io.takhin.daemon.admin.consequence;
 
-import java.util.function.LongFunction;
 import io.takhin.common.admin.Consequence;
 import io.takhin.common.admin.Consequence.Kind;
 import io.takhin.common.admin.group.ConsumerGroupLag;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -106,7 +106,8 @@ public record Consequences(Partitions backend, Readers readers, InstantSource cl
             var earlier = Retention.of(each.before());
             var lowered = Retention.of(each.after()).below(earlier);
             if (!lowered.isUnlimited()) {
-                byLimits.computeIfAbsent(new Shortening(earlier, lowered), _ -> new ArrayList<>()).add(each.topic());
+                byLimits.computeIfAbsent(new Shortening(earlier, lowered), _ -> new ArrayList<>())
+                        .add(each.topic());
             }
         }
         var brief = call.briefly(LOOKUP_TIMEOUT);
@@ -145,7 +146,8 @@ public record Consequences(Partitions backend, Readers readers, InstantSource cl
         }
         if (limits.compactionLagMs() != Retention.UNLIMITED) {
             found.add(stored.deletion(
-                    "compaction keeps only the newest record of each key among ", ", and deletes records without a key"));
+                    "compaction keeps only the newest record of each key among ",
+                    ", and deletes records without a key"));
         }
         return found;
     }

@@ -1,7 +1,5 @@
 package io.takhin.daemon.admin.stream;
 
-import org.jspecify.annotations.Nullable;
-import java.util.HashMap;
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.stream.Frame;
 import io.takhin.common.admin.stream.ProduceMessage;
@@ -28,11 +26,13 @@ import io.takhin.daemon.port.NewTopic;
 import io.takhin.daemon.port.log.ClientAppends;
 import io.takhin.daemon.port.log.MirrorAppends;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Opens produce streams: resolves the topic and the producer id, and starts a session. */
 record ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appends, AdminSecurity security)
@@ -57,7 +57,7 @@ record ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appe
                 producerId(open, call),
                 0,
                 Math.min(ports.rules().batchBytesMax(topic.configs()), Frame.BATCHES_BYTES_MAX),
- retentionMs(topic));
+                retentionMs(topic));
         try (var client = security.clients().connect(ClientRegistry.Identity.ofAdmin(caller, "produce"))) {
             new ProduceSession(
                             exchange,
@@ -115,7 +115,8 @@ record ProduceHandler(AdminOptions options, AdminPorts ports, ClientAppends appe
                         options.memory(),
                         _ -> 0)
                 .run(
-                        new ProduceMessage.Opened(topicId, topic.partitionCount(), -1, 0, Frame.BATCHES_BYTES_MAX, null),
+                        new ProduceMessage.Opened(
+                                topicId, topic.partitionCount(), -1, 0, Frame.BATCHES_BYTES_MAX, null),
                         ports.backend().get());
     }
 

@@ -1,6 +1,5 @@
 package io.takhin.daemon.app.directory;
 
-import java.util.function.UnaryOperator;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.file.DurableFiles;
@@ -22,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Ties a data directory to the volume of its partition logs: the volume is changed only through the data directory that
@@ -102,7 +102,9 @@ public final class LogsStamp implements AutoCloseable {
     /** Whether the data directory in a stamp is another one than this, and still links to the volume. */
     private boolean isOfOther(Stamp stamp, UnaryOperator<Path> link, Path used) throws IOException {
         var otherLink = link.apply(stamp.directory);
-        return Files.isDirectory(otherLink) && Files.isSameFile(otherLink, used) && !Files.isSameFile(stamp.directory, data);
+        return Files.isDirectory(otherLink)
+                && Files.isSameFile(otherLink, used)
+                && !Files.isSameFile(stamp.directory, data);
     }
 
     /** Names this data directory as the owner of its Raft log, if that is elsewhere. A failure is logged. */

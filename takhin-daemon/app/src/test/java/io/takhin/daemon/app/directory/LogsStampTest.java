@@ -73,7 +73,7 @@ class LogsStampTest {
         }
         var copy = Files.createDirectory(root.resolve("copy"));
         DirectoryFormat.mark(copy);
-        NodeIdentity.onlyVoter(1, "c", 1, "127.0.0.1:7001").write(copy);
+        Files.createDirectories(copy.resolve("snapshots/metadata/1"));
         Executable start = () -> {
             try (var directory = DataDirectory.take(copy)) {
                 directory.linkRaftLog(disk);

@@ -97,7 +97,8 @@ public record MemberViews(
                         .boxed()
                         .findFirst()
                         .orElse(null),
-                groups.metadata().standbys().contains(id) ? true : null);
+                groups.metadata().standbys().contains(id) ? true : null,
+                reported.map(NodeStatus::spareBytes).orElse(null));
     }
 
     /** The lag of a member; 0 for a node that leads all groups, as it follows no other. */

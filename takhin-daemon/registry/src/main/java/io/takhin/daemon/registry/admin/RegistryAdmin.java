@@ -1,8 +1,5 @@
 package io.takhin.daemon.registry.admin;
 
-import io.takhin.common.error.Causes;
-import io.takhin.daemon.registry.validation.Decodings;
-import io.takhin.schema.format.Allowance.RefusedException;
 import io.takhin.common.admin.schema.SchemaCheck;
 import io.takhin.common.admin.schema.SchemaDelete;
 import io.takhin.common.admin.schema.SchemaDiff;
@@ -10,6 +7,7 @@ import io.takhin.common.admin.schema.SchemaGet;
 import io.takhin.common.admin.schema.SchemaImport;
 import io.takhin.common.admin.schema.SchemaList;
 import io.takhin.common.admin.schema.SchemaRegister;
+import io.takhin.common.error.Causes;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.common.error.TakhinException;
 import io.takhin.common.schema.SchemaDecoder;
@@ -21,7 +19,9 @@ import io.takhin.daemon.registry.api.Permissions;
 import io.takhin.daemon.registry.api.RegistryStore;
 import io.takhin.daemon.registry.core.RegistryException;
 import io.takhin.daemon.registry.validation.BatchFields;
+import io.takhin.daemon.registry.validation.Decodings;
 import io.takhin.schema.RegistryDecoder;
+import io.takhin.schema.format.Allowance.RefusedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -43,7 +43,8 @@ public final class RegistryAdmin implements SchemaAdmin {
     private final BatchFields batches;
     private final Decodings decodings;
 
-    public RegistryAdmin(Supplier<RegistryStore> store, AccessControl access, BatchFields batches, Decodings decodings) {
+    public RegistryAdmin(
+            Supplier<RegistryStore> store, AccessControl access, BatchFields batches, Decodings decodings) {
         this.store = store;
         this.access = access;
         this.batches = batches;

@@ -1,11 +1,11 @@
 package io.takhin.daemon.registry.validation;
 
-import io.takhin.schema.format.Allowance;
 import io.takhin.common.config.Limit;
 import io.takhin.common.error.Causes;
 import io.takhin.common.record.BatchFormat;
 import io.takhin.common.schema.SchemaId;
 import io.takhin.daemon.port.log.DecompressionLimit;
+import io.takhin.schema.format.Allowance;
 import java.io.IOException;
 import java.io.Serial;
 import java.nio.ByteBuffer;

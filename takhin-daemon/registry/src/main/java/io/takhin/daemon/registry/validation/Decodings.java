@@ -1,8 +1,8 @@
 package io.takhin.daemon.registry.validation;
 
 import io.takhin.common.config.Limit;
-import io.takhin.common.net.BytePool;
 import io.takhin.common.model.TopicId;
+import io.takhin.common.net.BytePool;
 import io.takhin.schema.format.Allowance;
 import io.takhin.schema.format.Allowance.RefusedException;
 import java.io.IOException;
@@ -31,8 +31,8 @@ public final class Decodings {
     private final BytePool memory;
 
     @Limit(
-            of = "Heap to validate one batch or to decode one record with a schema; JSON takes 8 bytes for each byte"
-                    + " and 100 for each token",
+            of = "Percentage of the heap to validate one batch or to decode one record with a schema; JSON takes 8"
+                    + " bytes for each byte and 100 for each token",
             value = "refused with MESSAGE_TOO_LARGE, not counted, or shown without decoding")
     private static final int HEAP_PERCENT_MAX = 25;
 

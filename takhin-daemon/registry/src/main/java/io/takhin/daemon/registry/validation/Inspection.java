@@ -1,6 +1,5 @@
 package io.takhin.daemon.registry.validation;
 
-import io.takhin.schema.format.Allowance;
 import io.takhin.common.schema.SchemaId;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.metadata.SchemaValidation;
@@ -9,6 +8,7 @@ import io.takhin.daemon.registry.core.RegistryException;
 import io.takhin.daemon.registry.core.RegistryException.Code;
 import io.takhin.daemon.registry.core.RegistryImage;
 import io.takhin.daemon.registry.core.Version;
+import io.takhin.schema.format.Allowance;
 import io.takhin.schema.format.PayloadFormat;
 import java.util.ArrayList;
 import java.util.HashMap;

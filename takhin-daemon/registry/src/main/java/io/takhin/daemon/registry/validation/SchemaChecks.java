@@ -1,6 +1,5 @@
 package io.takhin.daemon.registry.validation;
 
-import io.takhin.schema.format.Allowance.RefusedException;
 import io.takhin.common.model.TopicId;
 import io.takhin.daemon.core.Rejection;
 import io.takhin.daemon.core.Rejection.Reason;
@@ -10,6 +9,7 @@ import io.takhin.daemon.core.metadata.TopicState;
 import io.takhin.daemon.registry.api.RegistryStore;
 import io.takhin.daemon.registry.core.RegistryException;
 import io.takhin.daemon.registry.core.RegistryImage;
+import io.takhin.schema.format.Allowance.RefusedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -48,7 +48,11 @@ public final class SchemaChecks {
      * @param store may throw a {@link RegistryException} while the node starts
      * @param violations gets the number of records that violate the demands of a topic
      */
-    public SchemaChecks(Supplier<RegistryStore> store, BatchFields fields, Decodings decodings, ObjIntConsumer<TopicId> violations) {
+    public SchemaChecks(
+            Supplier<RegistryStore> store,
+            BatchFields fields,
+            Decodings decodings,
+            ObjIntConsumer<TopicId> violations) {
         this.store = store;
         this.fields = fields;
         this.decodings = decodings;

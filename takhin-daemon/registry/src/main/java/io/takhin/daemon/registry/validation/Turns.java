@@ -1,8 +1,8 @@
 package io.takhin.daemon.registry.validation;
 
-import io.takhin.schema.format.Allowance.RefusedException;
 import io.takhin.common.config.Limit;
 import io.takhin.common.model.TopicId;
+import io.takhin.schema.format.Allowance.RefusedException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -112,7 +112,8 @@ final class Turns {
             usedNs += now - resumedNs;
             resumedNs = now;
             if (usedNs > TimeUnit.SECONDS.toNanos(CHECK_S_MAX)) {
-                throw new RefusedException("decoding it takes more than " + CHECK_S_MAX + " s; send smaller batches", false);
+                throw new RefusedException(
+                        "decoding it takes more than " + CHECK_S_MAX + " s; send smaller batches", false);
             }
             if (hasCore && cores.hasQueuedThreads() && paused.tryAcquire()) {
                 hasCore = false;
