@@ -213,8 +213,8 @@ final class SecurityExamplesIT extends ExampleShell {
         var listed = json(takhin("token list -o json")).at("/tokens/0");
         assertRows(
                 example("who is"),
-                "\\w+ backup " + listed.path("expiresAt").asText().substring(0, 19) + ".*");
-        replace("5f2c8e1a9b07", listed.path("id").asText());
+                "\\w+ backup " + listed.path("expiresAt").asString().substring(0, 19) + ".*");
+        replace("5f2c8e1a9b07", listed.path("id").asString());
         example("leak");
         assertNotEquals(ExitCode.OK, withToken(token, "topic describe payments"));
     }

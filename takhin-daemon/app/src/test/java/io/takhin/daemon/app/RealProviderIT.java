@@ -119,7 +119,7 @@ class RealProviderIT {
             tab.await("document.querySelector('tr[data-test=topic]') && document.querySelector('footer bdi')");
             assertEquals(List.of("orders"), tab.texts("tr[data-test=topic] th"));
             assertEquals(List.of("oidc:alice"), tab.texts("footer bdi"));
-            assertEquals(webUi() + "#/topics", tab.evaluate("location.href").asText());
+            assertEquals(webUi() + "#/topics", tab.evaluate("location.href").asString());
             assertTrue(tab.evaluate("sessionStorage.getItem('takhin.oidc')").isNull());
             assertTrue(daemon.log(1).contains("oidc.login"), "the audit log has the login");
             assertFalse(daemon.log(1).contains("eyJ"));

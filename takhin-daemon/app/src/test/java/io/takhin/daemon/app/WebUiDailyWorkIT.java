@@ -177,9 +177,9 @@ class WebUiDailyWorkIT {
             tab.awaitText("[data-test=reader-state]", "1 record,");
             tab.click("[data-test=record] summary");
             tab.await("document.querySelector('[data-test=record-link]')");
-            search = tab.evaluate("location.href").asText();
+            search = tab.evaluate("location.href").asString();
             record = tab.evaluate("document.querySelector('[data-test=record-link]').href")
-                    .asText();
+                    .asString();
         }
 
         try (var tab = browser.open()) {

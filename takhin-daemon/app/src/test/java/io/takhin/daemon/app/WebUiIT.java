@@ -423,7 +423,7 @@ class WebUiIT {
                                 + tab.evaluate("""
                                     shifts.map(shift => shift.value + ' ' + shift.sources.map(moved =>
                                       moved.node?.outerHTML?.slice(0, 50) + ' from ' + moved.previousRect.y + ' to ' + moved.currentRect.y)).join('; ')\
-                                    """).asText());
+                                    """).asString());
                 assertEquals(List.of(), tab.incidents());
             }
         }
@@ -443,7 +443,7 @@ class WebUiIT {
                 tab.evaluate("location.hash = " + quoted(view.path()));
                 tab.await("document.title !== " + quoted(previousTitle) + " && document.querySelector('[data-test="
                         + view.rows() + "]')");
-                previousTitle = tab.evaluate("document.title").asText();
+                previousTitle = tab.evaluate("document.title").asString();
                 for (boolean dark : new boolean[] {false, true}) {
                     tab.dark(dark);
                     var findings = tab.evaluate("""

@@ -162,8 +162,8 @@ class WebUiLoginIT {
             tab.await("document.querySelector('tr[data-test=topic]')");
             assertEquals(List.of("orders-eu", "orders-us"), tab.texts("tr[data-test=topic] th"));
             tab.await("token");
-            assertEquals("", tab.evaluate(LEAKS).asText());
-            var token = tab.evaluate("token").asText();
+            assertEquals("", tab.evaluate(LEAKS).asString());
+            var token = tab.evaluate("token").asString();
 
             // When
             tab.evaluate("location.hash = '#/topics/orders-eu'; location.reload()");

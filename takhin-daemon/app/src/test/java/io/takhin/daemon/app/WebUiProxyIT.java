@@ -177,7 +177,7 @@ class WebUiProxyIT {
                       .then(api => api.call('record.write', { topic: 't' }))
                       .catch(error => error.message)\
                     """);
-                assertEquals("the web UI of this node is read-only", refusal.asText());
+                assertEquals("the web UI of this node is read-only", refusal.asString());
             } finally {
                 nginx.destroyForcibly().onExit().join();
             }

@@ -76,13 +76,13 @@ public final class Chromium implements AutoCloseable {
     public Tab open() {
         var user = tools.call("", "Target.createBrowserContext")
                 .path("browserContextId")
-                .asText();
+                .asString();
         var target = tools.call("", "Target.createTarget", "url", "about:blank", "browserContextId", user)
                 .path("targetId")
-                .asText();
+                .asString();
         var session = tools.call("", "Target.attachToTarget", "targetId", target, "flatten", true)
                 .path("sessionId")
-                .asText();
+                .asString();
         return new Tab(tools, session, user);
     }
 

@@ -76,7 +76,7 @@ class IdHistoriesTest {
                 restarted
                         .json("GET /schemas?deleted=true", "")
                         .forEach(each ->
-                                told(each.get("id").asInt(), each.get("schema").asText()));
+                                told(each.get("id").asInt(), each.get("schema").asString()));
             }
             assertTrue(meanings.size() > 20, meanings::toString);
         }

@@ -50,7 +50,7 @@ class RestApiTest {
         assertEquals("['a','b/c+d']", node.call("GET /schemas/ids/1/subjects"));
         assertEquals("{'subject':'a','version':1,'id':1,'schema':'\\'int\\''}", node.call("POST /subjects/a", INT));
         assertEquals(node.call("GET /subjects/a/versions/latest"), node.call("GET /subjects/a/versions/-1"));
-        var guid = node.json("GET /schemas/ids/1", "").get("guid").asText();
+        var guid = node.json("GET /schemas/ids/1", "").get("guid").asString();
         assertEquals("{'schema':'\\'int\\''}", node.call("GET /schemas/guids/" + guid));
         assertEquals(2, node.audited.size());
         assertEquals("schema.register [subject a: version 1, id 1] YES", node.audited.getFirst());
@@ -139,7 +139,7 @@ class RestApiTest {
                 "Schema being registered is incompatible with an earlier schema for subject \"a\", whose level is"
                         + " BACKWARD: the new schema as the reader of version 1: R.price: the writer lacks this field,"
                         + " and the reader has no default (READER_FIELD_MISSING_DEFAULT_VALUE)",
-                refusal.get("message").asText());
+                refusal.get("message").asString());
     }
 
     @Test
@@ -221,7 +221,7 @@ class RestApiTest {
         // When
         var descriptor = node.json("GET /schemas/ids/1?format=serialized", "")
                 .get("schema")
-                .asText();
+                .asString();
 
         // Then
         assertEquals("{'id':1,'version':1}", node.call("POST /subjects/b/versions", body(descriptor, type)));
@@ -252,7 +252,7 @@ class RestApiTest {
     @Test
     void writesConfluentsRecords() {
         // When
-        var guid = node.json("POST /subjects/a/versions", INT).get("guid").asText();
+        var guid = node.json("POST /subjects/a/versions", INT).get("guid").asString();
 
         // Then
         assertEquals(
@@ -321,7 +321,7 @@ class RestApiTest {
 
         var refusal = node.json("POST /subjects/a/versions", price.apply("4"))
                 .get("message")
-                .asText();
+                .asString();
 
         assertTrue(refusal.contains("R.price: the reader would take the writer's decimal with the scale 2"), refusal);
     }

@@ -118,6 +118,7 @@ public final class RaftStorageImpl implements RaftStorage, RaftStorageMetadataFi
      * Refuses the members that Ratis would store in {@code raft-meta.bootstrap}, outside the log. Earlier releases of
      * takhin would not read that file, and it would contradict a recovery.
      */
+    @SuppressWarnings("DoNotCallSuggester") // Only Ratis calls it.
     public void writeBootstrapConfiguration(RaftConfiguration members) throws IOException {
         throw new IOException("a Raft group must be opened without members, not with " + members);
     }
