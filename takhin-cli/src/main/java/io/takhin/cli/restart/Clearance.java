@@ -76,8 +76,8 @@ final class Clearance {
      *
      * @throws TakhinException with REFUSED if they are not in time
      */
-    void awaitRestarted(Journal journal) throws InterruptedException {
-        var _ = awaitNone(
+    Observation awaitRestarted(Journal journal) throws InterruptedException {
+        return awaitNone(
                 new Waiting(surroundings, lease::renew),
                 journal,
                 "not all restarted nodes are well",

@@ -199,6 +199,17 @@ record RestartPlanner(RestartRequest request) {
                 .toList();
     }
 
+    /** Names a node that no longer runs the version with which it has returned or was skipped; empty if none. */
+    Optional<String> changedSince(Journal journal, Observation cluster) {
+        return journal.nodes().stream()
+                .flatMap(node -> cluster.node(node.id()).stream()
+                        .filter(now ->
+                                !now.version().isEmpty() && !now.version().equals(node.version()))
+                        .map(now -> "node " + node.id() + " runs version " + now.version() + " instead of "
+                                + node.version() + " by now"))
+                .findFirst();
+    }
+
     /** A node that had returned, and is not well now. */
     Optional<Node> relapsed(Journal journal, Observation cluster) {
         return journal.nodes().stream()

@@ -101,7 +101,10 @@ final class RollingRestart {
                     return;
                 }
             }
-            clearance.awaitRestarted(journal);
+            var changed = planner.changedSince(journal, clearance.awaitRestarted(journal));
+            if (changed.isPresent()) {
+                throw TakhinException.of(ErrorCode.CONDITION_FALSE, changed.get());
+            }
         } catch (TakhinException e) {
             if (e.error().code() != ErrorCode.REFUSED || !failRelapsed()) {
                 throw e;

@@ -63,6 +63,24 @@ class RollingRestartTest {
     }
 
     @Test
+    void doesNotSucceedIfSomebodyHasTakenAFinishedNodeBack() throws IOException {
+        // Given
+        operator.effects = (_, id) -> {
+            if (id.equals("1")) {
+                cluster.node("2").version = FakeNodes.OLD;
+            }
+            return Effect.RESTART;
+        };
+
+        // When
+        var end = operator.run(PLAIN);
+
+        // Then
+        assertFalse(end.isSuccess());
+        assertTrue(end.message().contains("node 2 runs version " + FakeNodes.OLD), end::message);
+    }
+
+    @Test
     void doesNotTakeAStepOfTheNodesClockForARestart() throws IOException {
         // Given
         operator.effects = (_, _) -> Effect.NOTHING;

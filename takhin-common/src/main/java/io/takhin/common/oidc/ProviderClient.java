@@ -317,6 +317,7 @@ public final class ProviderClient {
     }
 
     private static TakhinException failed(String address, String problem) {
-        return TakhinException.of(ErrorCode.UNREACHABLE, "identity provider at " + address + ": " + problem);
+        return TakhinException.of(
+                ErrorCode.UNREACHABLE, "identity provider at " + address.replaceFirst("[?].*", "") + ": " + problem);
     }
 }

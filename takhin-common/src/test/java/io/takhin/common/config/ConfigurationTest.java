@@ -510,7 +510,7 @@ class ConfigurationTest {
         assertEquals(Path.of("/state/takhin/dev"), state.configuration().node().dataDir());
         assertTrue(home.configuration().topics().autoCreate());
         assertEquals(
-                StorageConfig.Flush.INTERVAL, home.configuration().storage().flush());
+                StorageConfig.Flush.ALWAYS, home.configuration().storage().flush());
     }
 
     @ParameterizedTest

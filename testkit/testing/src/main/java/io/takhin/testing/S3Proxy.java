@@ -61,12 +61,8 @@ final class S3Proxy {
             var loader = new URLClassLoader(
                     "s3proxy", new URL[] {JAR.toUri().toURL()}, ClassLoader.getPlatformClassLoader());
             thread.setContextClassLoader(loader);
-            var contextBuilder = loader.loadClass("org.jclouds.ContextBuilder");
-            var storeContext = loader.loadClass("org.jclouds.blobstore.BlobStoreContext");
-            var store = loader.loadClass("org.jclouds.blobstore.BlobStore");
-            var builder = contextBuilder.getMethod("newBuilder", String.class).invoke(null, "transient");
-            var context = contextBuilder.getMethod("build", Class.class).invoke(builder, storeContext);
-            var blobs = storeContext.getMethod("getBlobStore").invoke(context);
+            var store = loader.loadClass("org.gaul.s3proxy.blobstore.BlobStore");
+            var blobs = loader.loadClass("org.gaul.s3proxy.nio2blob.TransientNio2BlobStore").getConstructor().newInstance();
 
             var settings = new Properties();
             settings.putAll(Map.of(
@@ -95,9 +91,7 @@ final class S3Proxy {
 
     void createBucket(String name) {
         try {
-            var store = this.store.getClass().getClassLoader().loadClass("org.jclouds.blobstore.BlobStore");
-            var location = store.getClassLoader().loadClass("org.jclouds.domain.Location");
-            store.getMethod("createContainerInLocation", location, String.class).invoke(this.store, null, name);
+            store.getClass().getMethod("createContainer", String.class).invoke(store, name);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

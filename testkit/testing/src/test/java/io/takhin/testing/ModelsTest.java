@@ -1,5 +1,7 @@
 package io.takhin.testing;
 
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @EnabledIf(value = "isInstalled", disabledReason = "needs spin and gcc")
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Execution(ExecutionMode.CONCURRENT)
 class ModelsTest {
 
     static final List<String> MODELS = List.of("handover.pml", "vote.pml");

@@ -1,6 +1,9 @@
 package io.takhin.common.admin.debug;
 
+import java.util.Arrays;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Removes secrets from texts that are sent to others. */
 public final class Redaction {
@@ -17,8 +20,13 @@ public final class Redaction {
     private static final Pattern SECRET =
             Pattern.compile("(?i)(" + WORD + "\\s*[:=]\\s*)(\"(?:\\\\.|[^\"\\\\])*\"|'[^']*'|[^\\s,;}\\]]+)");
 
-    /** User information in a URL, up to the last "@": passwords are often not encoded. */
-    private static final Pattern USER_INFO = Pattern.compile("(\\w+://)[^/\\s]+@");
+    /** User information in a URL, up to the last "@": passwords are often not encoded, and may have a slash. */
+    private static final Pattern USER_INFO = Pattern.compile("(\\w+://)[^\\s\"]+@");
+
+    /** The query of a URL. It is secret, whatever its names are, except for the {@link #HARMLESS} parameters. */
+    private static final Pattern QUERY = Pattern.compile("(\\w+://[^\\s\"?]*\\?)([^\\s\"]*[^\\s\":,;])");
+
+    private static final Pattern HARMLESS = Pattern.compile("region=[\\w-]+|endpoint=https?://[\\w.:-]+/?");
 
     private Redaction() {}
 
@@ -30,6 +38,11 @@ public final class Redaction {
     /** Returns the text with all secrets replaced. */
     public static String of(String text) {
         var named = SECRET.matcher(text).replaceAll("$1" + REDACTED);
-        return USER_INFO.matcher(named).replaceAll("$1" + REDACTED + "@");
+        var anonymous = USER_INFO.matcher(named).replaceAll("$1" + REDACTED + "@");
+        return QUERY.matcher(anonymous)
+                .replaceAll(url -> Matcher.quoteReplacement(url.group(1)
+                        + Arrays.stream(url.group(2).split("&", -1))
+                                .map(parameter -> HARMLESS.matcher(parameter).matches() ? parameter : REDACTED)
+                                .collect(Collectors.joining("&"))));
     }
 }

@@ -101,6 +101,7 @@ class RaftVolumeTest {
         // Given
         link(volume);
         Files.createDirectories(data.resolve("raft/group"));
+        Files.delete(data.resolve("raft/." + LogsStamp.FILE)); // The first release writes no stamp.
         var copy = Files.createDirectory(directory.resolve("copy"));
         DirectoryFormat.mark(copy);
         Files.createSymbolicLink(copy.resolve("raft"), Files.readSymbolicLink(data.resolve("raft")));

@@ -84,13 +84,18 @@ class OutdatedMetadataTest {
         survivors.forEach(cluster.network()::withholdMetadata);
         var backend = cluster.machine(leader).backend();
         cluster.machine(leader).process().start(() -> {
-            if (command == LostCommand.MERGE) {
-                var _ = backend.admin().balance(new ClusterBalance.Request(false, false, 5), Duration.ofSeconds(10));
-            } else if (command == LostCommand.DELETION) {
-                var _ = backend.delete("orders", ChangeOptions.DEFAULT);
-            } else if (command == LostCommand.MORE_PARTITIONS) {
-                var _ = backend.addPartitions(
-                        "orders", new NewPartitions(30, ReplicaAssignment.NONE), ChangeOptions.DEFAULT);
+            switch (command) {
+                case MERGE -> {
+                    var _ = backend.admin().balance(new ClusterBalance.Request(false, false, 5), Duration.ofSeconds(10));
+                }
+                case DELETION -> {
+                    var _ = backend.delete("orders", ChangeOptions.DEFAULT);
+                }
+                case MORE_PARTITIONS -> {
+                    var _ = backend.addPartitions(
+                            "orders", new NewPartitions(30, ReplicaAssignment.NONE), ChangeOptions.DEFAULT);
+                }
+                case SPLIT -> {}
             }
         });
         outside.pass(cluster.loop().between(1_500, 4_000));

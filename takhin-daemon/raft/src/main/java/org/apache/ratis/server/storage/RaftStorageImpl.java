@@ -109,21 +109,18 @@ public final class RaftStorageImpl implements RaftStorage, RaftStorageMetadataFi
         return meta.configurationEntry().map(LogProtoUtils::toRaftConfiguration).orElse(null);
     }
 
-    /** None: a Raft group gets its initial voters from the first entry of its log. */
+    /**
+     * None. Ratis would keep the initial members in {@code raft-meta.bootstrap}, and refuse others at a restart. Here
+     * they are the first entry of the log, which a recovery can replace and which every release of takhin reads.
+     */
     public @Nullable RaftConfiguration readBootstrapConfiguration() {
         return null;
     }
 
-    /**
-     * Refuses the members that Ratis would store in {@code raft-meta.bootstrap}, outside the log. Earlier releases of
-     * takhin would not read that file, and it would contradict a recovery.
-     */
-    @SuppressWarnings("DoNotCallSuggester") // Only Ratis calls it.
-    public void writeBootstrapConfiguration(RaftConfiguration members) throws IOException {
-        throw new IOException("a Raft group must be opened without members, not with " + members);
-    }
+    /** Does nothing; see {@link #readBootstrapConfiguration}. */
+    public void writeBootstrapConfiguration(RaftConfiguration unused) {}
 
-    /** Does nothing, because there is no such file. */
+    /** Does nothing; see {@link #readBootstrapConfiguration}. */
     public void deleteBootstrapConfiguration() {}
 
     private Path current() {
