@@ -97,7 +97,7 @@ class WebUiDailyWorkIT {
             tab.click("dialog [type=submit]");
 
             // Then
-            tab.awaitText(EFFECT, "all 20 records of topic orders");
+            tab.awaitText(EFFECT, "up to 20 records of topic orders");
             save(tab, "retention");
             tab.click("[data-test=close]");
 

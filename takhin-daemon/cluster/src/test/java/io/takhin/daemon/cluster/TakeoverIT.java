@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node 1 stores entries as fast as the others, but applies them slowly. It is the preferred leader. */
-@Tag("long")
+@Tag("soak")
 class TakeoverIT {
 
     private static final Duration TIMEOUT = RaftCluster.AWAIT_TIMEOUT;

@@ -80,7 +80,7 @@ class ProtobufCorpusTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("soak")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void takesGooglesApis() throws IOException {
         // Given

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Recoveries in which some nodes have missed changes of the metadata. */
-@Tag("long")
+@Tag("soak")
 class OutdatedMetadataTest {
 
     enum LostCommand {
