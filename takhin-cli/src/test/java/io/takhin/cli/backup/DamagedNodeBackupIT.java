@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code backup create} through a node whose logs are damaged or lost, and the health of that node. */
-@Tag("long")
+@Tag("soak")
 class DamagedNodeBackupIT {
 
     /** Each is named after its cleanup policy. */

@@ -120,6 +120,7 @@ class ConsequencesIT {
         operator.run("produce week --allow-expired" + produce);
         operator.run("produce year" + produce);
         operator.run("produce stamped" + produce);
+        operator.run("topic delete week year stamped --yes");
     }
 
     @Test

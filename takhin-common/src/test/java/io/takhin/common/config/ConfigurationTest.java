@@ -509,8 +509,7 @@ class ConfigurationTest {
                 home.configuration().node().dataDir());
         assertEquals(Path.of("/state/takhin/dev"), state.configuration().node().dataDir());
         assertTrue(home.configuration().topics().autoCreate());
-        assertEquals(
-                StorageConfig.Flush.ALWAYS, home.configuration().storage().flush());
+        assertEquals(StorageConfig.Flush.ALWAYS, home.configuration().storage().flush());
     }
 
     @ParameterizedTest

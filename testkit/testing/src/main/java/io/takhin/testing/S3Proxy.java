@@ -62,7 +62,9 @@ final class S3Proxy {
                     "s3proxy", new URL[] {JAR.toUri().toURL()}, ClassLoader.getPlatformClassLoader());
             thread.setContextClassLoader(loader);
             var store = loader.loadClass("org.gaul.s3proxy.blobstore.BlobStore");
-            var blobs = loader.loadClass("org.gaul.s3proxy.nio2blob.TransientNio2BlobStore").getConstructor().newInstance();
+            var blobs = loader.loadClass("org.gaul.s3proxy.nio2blob.TransientNio2BlobStore")
+                    .getConstructor()
+                    .newInstance();
 
             var settings = new Properties();
             settings.putAll(Map.of(

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** No kind of reader skips the partitions or records that are added after it has begun, and produce uses them. */
-@Tag("long")
+@Tag("soak")
 class AddedPartitionsIT {
 
     private static final ProcessCluster DAEMONS = new ProcessCluster(CliNodes.SERVE);

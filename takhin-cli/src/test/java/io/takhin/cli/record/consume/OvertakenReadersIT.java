@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Whenever records are deleted, a reader prints each offset of its range once or names it as deleted, and it exits 0
  * only if it has printed all that existed at its start.
  */
-@Tag("long")
+@Tag("soak")
 class OvertakenReadersIT {
 
     private static final ProcessCluster DAEMONS = new ProcessCluster(CliNodes.SERVE);

@@ -133,8 +133,8 @@ class DelayedProducersIT {
             for (int ticket = 0; ticket < framesMax; ticket++) {
                 var frame = ByteBuffer.allocate(100 * PRODUCERS_PER_FRAME);
                 for (int n = 0; n < PRODUCERS_PER_FRAME; n++) {
-                    frame.put(
-                            Records.idempotentAt(System.currentTimeMillis(), PRODUCERS.incrementAndGet() << 42, 30_000, 1 << 30, "v"));
+                    frame.put(Records.idempotentAt(
+                            System.currentTimeMillis(), PRODUCERS.incrementAndGet() << 42, 30_000, 1 << 30, "v"));
                 }
                 stream.send(ticket, 0, frame.flip());
                 var error = Objects.requireNonNull(replies.errors.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));

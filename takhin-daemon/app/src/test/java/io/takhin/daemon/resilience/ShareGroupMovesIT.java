@@ -1,6 +1,5 @@
 package io.takhin.daemon.resilience;
 
-
 import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.topic.TopicDescribe;
 import io.takhin.daemon.harness.Polling;
@@ -27,8 +26,13 @@ class ShareGroupMovesIT {
     @Test
     void keepsAcknowledgementsWhileDataGroupsSplitAndMove() throws Exception {
         ShareGroupFaultsIT.check(directory, 1, (cluster, workers) -> {
-            var changes =
-                    new PlacementChanges(cluster, List.of("jobs"), ShareGroupFaultsIT.PARTITIONS, ShareGroupFaultsIT.SEED, new Stalls(), new ReentrantLock());
+            var changes = new PlacementChanges(
+                    cluster,
+                    List.of("jobs"),
+                    ShareGroupFaultsIT.PARTITIONS,
+                    ShareGroupFaultsIT.SEED,
+                    new Stalls(),
+                    new ReentrantLock());
             try (changes;
                     var admin = cluster.client(1)) {
                 cluster.await(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Partitions change their data groups and nodes while a replica of their earlier data group lags. Its snapshot then
  * names logs that another data group controls. No start may take that for damage, and no log may be left behind.
  */
-@Tag("long")
+@Tag("soak")
 class LaggingHandoversTest {
 
     private static final int ROUNDS = 6;

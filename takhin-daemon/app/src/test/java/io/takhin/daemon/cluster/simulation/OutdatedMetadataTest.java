@@ -86,7 +86,8 @@ class OutdatedMetadataTest {
         cluster.machine(leader).process().start(() -> {
             switch (command) {
                 case MERGE -> {
-                    var _ = backend.admin().balance(new ClusterBalance.Request(false, false, 5), Duration.ofSeconds(10));
+                    var _ = backend.admin()
+                            .balance(new ClusterBalance.Request(false, false, 5), Duration.ofSeconds(10));
                 }
                 case DELETION -> {
                     var _ = backend.delete("orders", ChangeOptions.DEFAULT);

@@ -63,6 +63,7 @@ class PlacementSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("soak")
     void findsAPlantedBug(PlantedBug bug) {
         // When
         var found = assertThrows(AssertionError.class, () -> {

@@ -63,6 +63,7 @@ class ReplicaSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("soak")
     void findsAPlantedBug(PlantedBug bug) {
         var found = assertThrows(AssertionError.class, () -> {
             for (int seed = 0; seed < CLUSTERS_MAX; seed++) {
