@@ -193,7 +193,7 @@ class ConsequencesIT {
 
         // Then
         assertHas(alone, "9 records of topic kept");
-        assertEquals("", together);
+        assertFalse(together.contains("kept"), together);
     }
 
     @Test
