@@ -7,14 +7,17 @@ import io.takhin.common.admin.AdminMethods;
 import io.takhin.common.admin.client.HttpAdminClient;
 import io.takhin.common.admin.client.ProduceStream;
 import io.takhin.common.admin.cluster.Health;
+import io.takhin.common.admin.member.NodeDrain;
 import io.takhin.common.admin.stream.ProduceMessage;
 import io.takhin.common.admin.stream.ProduceOpen;
+import io.takhin.common.admin.topic.TopicCreate;
 import io.takhin.common.error.AdminError;
 import io.takhin.common.error.ErrorCode;
 import io.takhin.daemon.JavaCommand;
 import io.takhin.daemon.app.ServeMain;
 import io.takhin.daemon.harness.Polling;
 import io.takhin.daemon.harness.ProcessCluster;
+import io.takhin.daemon.memory.ProducerMemory;
 import io.takhin.daemon.port.Records;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -27,7 +30,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -42,14 +44,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class DelayedProducersIT {
 
-    static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int PRODUCERS_PER_FRAME = 2000;
     private static final ProducerRecord<byte[], byte[]> RECORD = new ProducerRecord<>("orders", new byte[100]);
 
     @TempDir
     private Path directory;
 
-    private static final AtomicLong PRODUCERS = new AtomicLong();
+    private long producers;
 
     @Test
     void aNewProducerWaitsForMemoryAndLosesNothing() throws Exception {
@@ -100,6 +102,29 @@ class DelayedProducersIT {
         }
     }
 
+    @Test
+    void aLeaderWithALargeHeapDelaysNewProducersForAFollowerWithASmallOne() throws Exception {
+        try (var cluster = ProcessCluster.startWithLinks(
+                        directory,
+                        2,
+                        id -> JavaCommand.ofNode(
+                                ServeMain.class, id == 1 ? "-Xmx2g" : "-Xmx128m", "-XX:+ExitOnOutOfMemoryError"));
+                var admin = cluster.client(1)) {
+            // Given
+            admin.call(
+                    AdminMethods.TOPIC_CREATE, new TopicCreate.Request("flood", 1, 2, Map.of(), false, false), TIMEOUT);
+            cluster.await("both nodes are healthy", () -> reasons(admin).isEmpty());
+            admin.call(AdminMethods.NODE_DRAIN, new NodeDrain.Request("2", true, false, null), TIMEOUT);
+
+            // When
+            var refusal = flood(admin);
+
+            // Then
+            assertEquals(ProducerMemory.DELAYED, refusal.message());
+            cluster.await("the health reports the delay", () -> reasons(admin).contains("producers-delayed"));
+        }
+    }
+
     /** Each record is a batch, so that several are in flight. */
     private static KafkaProducer<byte[], byte[]> producer(ProcessCluster cluster) {
         return new KafkaProducer<>(
@@ -109,14 +134,14 @@ class DelayedProducersIT {
                 new ByteArraySerializer());
     }
 
-    static List<String> reasons(HttpAdminClient admin) {
+    private static List<String> reasons(HttpAdminClient admin) {
         return admin.call(AdminMethods.HEALTH, new Health.Request(), TIMEOUT).problems().stream()
                 .map(Health.Reason::code)
                 .toList();
     }
 
     /** Fills the memory. A long garbage collection can cause an election, which fails a frame as well. */
-    static AdminError flood(HttpAdminClient admin) throws InterruptedException {
+    private AdminError flood(HttpAdminClient admin) throws InterruptedException {
         var refusal = addProducers(admin, "flood", 1000).orElseThrow();
         for (int elections = 0; elections < 5 && refusal.code() != ErrorCode.OVERLOADED; elections++) {
             Polling.FAST.await("a leader", () -> !reasons(admin).contains("not-ready"));
@@ -126,15 +151,15 @@ class DelayedProducersIT {
     }
 
     /** Sends frames with new producers until one is refused. Large numbers make each take the most memory. */
-    private static Optional<AdminError> addProducers(HttpAdminClient admin, String topic, int framesMax)
+    private Optional<AdminError> addProducers(HttpAdminClient admin, String topic, int framesMax)
             throws InterruptedException {
         var replies = new Replies(new LinkedBlockingQueue<>());
         try (var stream = admin.produce(new ProduceOpen(topic, true, null), replies, TIMEOUT)) {
             for (int ticket = 0; ticket < framesMax; ticket++) {
                 var frame = ByteBuffer.allocate(100 * PRODUCERS_PER_FRAME);
                 for (int n = 0; n < PRODUCERS_PER_FRAME; n++) {
-                    frame.put(Records.idempotentAt(
-                            System.currentTimeMillis(), PRODUCERS.incrementAndGet() << 42, 30_000, 1 << 30, "v"));
+                    frame.put(
+                            Records.idempotentAt(System.currentTimeMillis(), ++producers << 42, 30_000, 1 << 30, "v"));
                 }
                 stream.send(ticket, 0, frame.flip());
                 var error = Objects.requireNonNull(replies.errors.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.junit.jupiter.api.Tag;
@@ -32,24 +33,24 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ShareGroupFaultsIT {
 
-    static final long SEED = Long.getLong("takhin.seed", 1);
+    private static final long SEED = Long.getLong("takhin.seed", 1);
     private static final int FAULTS = Integer.getInteger("takhin.faults", 4);
 
     /** Each batch causes a fetch, an acknowledgement and a write of the share state, so larger ones save CPU time. */
     private static final int LINGER_MS = Integer.getInteger("takhin.linger", 150);
 
-    static final int PARTITIONS = 6;
+    private static final int PARTITIONS = 6;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
-    interface Disturbance {
+    private interface Disturbance {
         void run(ProcessCluster cluster, ShareWorkers workers) throws Exception;
     }
 
     @Test
     void keepsAcknowledgementsWhenALeaderIsKilled() throws Exception {
-        check(directory, 3, (cluster, workers) -> {
+        check(3, (cluster, workers) -> {
             try (var admin = cluster.client(1)) {
                 var topic = admin.call(
                         AdminMethods.TOPIC_DESCRIBE, new TopicDescribe.Request("jobs"), Polling.FAST.timeout());
@@ -64,7 +65,7 @@ class ShareGroupFaultsIT {
 
     @Test
     void keepsAcknowledgementsOverCrashesAndTransfers() throws Exception {
-        check(directory, 3, (cluster, workers) -> {
+        check(3, (cluster, workers) -> {
             var kinds = EnumSet.of(
                     Faults.Kind.KILL_ANY, Faults.Kind.KILL_ALL, Faults.Kind.TERMINATE_LEADER, Faults.Kind.TRANSFER);
             var faults = new Faults(cluster, "jobs", SEED, kinds);
@@ -74,7 +75,30 @@ class ShareGroupFaultsIT {
         });
     }
 
-    static void check(Path directory, int dataGroups, Disturbance disturbance) throws Exception {
+    @Test
+    void keepsAcknowledgementsWhileDataGroupsSplitAndMove() throws Exception {
+        check(1, (cluster, workers) -> {
+            var changes =
+                    new PlacementChanges(cluster, List.of("jobs"), PARTITIONS, SEED, new Stalls(), new ReentrantLock());
+            try (changes;
+                    var admin = cluster.client(1)) {
+                cluster.await(
+                        "replicas on a new node",
+                        () -> admin
+                                .call(
+                                        AdminMethods.TOPIC_DESCRIBE,
+                                        new TopicDescribe.Request("jobs"),
+                                        Polling.FAST.timeout())
+                                .partitions()
+                                .stream()
+                                .anyMatch(partition -> partition.replicas().contains("4")
+                                        || partition.replicas().contains("5")));
+            }
+            workers.awaitProgress("after " + changes);
+        });
+    }
+
+    private void check(int dataGroups, Disturbance disturbance) throws Exception {
         System.out.println("seed " + SEED);
         var settings = Map.of(
                 "TAKHIN_RAFT_DATA_GROUPS",
